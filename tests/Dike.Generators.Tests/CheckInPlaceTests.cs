@@ -46,7 +46,7 @@ public sealed class CheckInPlaceTests
         }
 
         Assert.Equal((false, true), (own.Contract.Undo == UndoKind.Export, exported.Contract.Undo == UndoKind.Export));
-        Assert.Equal((twin.Applier.Chain.Value, 0), (replica.Applier.Chain.Value, replica.Applier.Timers.Count));
+        Assert.Equal((twin.AppliedRing.Chain.Value, 0), (replica.AppliedRing.Chain.Value, replica.AppliedRing.Timers.Count));
     }
 
     [Theory]
@@ -74,7 +74,7 @@ public sealed class CheckInPlaceTests
         Assert.Equal(
             CallStatus.Done,
             new LoneReplica(ProbeOf($"DateTime value = {Local}; [Command] public void A() {{ }} [Query] public int B() => 1;"))
-                .Applier.Query(new Call(1, 0, "M", WireNames.TagOf("B"), IsQuery: true, default, default, 0, 0, 0, "key", default)).Status);
+                .AppliedRing.Query(new Call(1, 0, "M", WireNames.TagOf("B"), IsQuery: true, default, default, 0, 0, 0, "key", default)).Status);
 
     private static MachineProbe ProbeOf(string members) => MachineProbe.Of(Consumer.Of($"using System.Collections.Frozen; [StateMachine] public partial class M {{ {members} }}").Load(), "M");
 }

@@ -69,7 +69,7 @@ public sealed class EvolutionTests
         replica.Restore();
 
         Assert.Equal("01" + "010000000103" + "0100", replica.State());
-        Assert.Equal("0109", Convert.ToHexString(replica.Applier.Timers.All.Single().Arguments.Span));
+        Assert.Equal("0109", Convert.ToHexString(replica.AppliedRing.Timers.All.Single().Arguments.Span));
     });
 
     [Theory]

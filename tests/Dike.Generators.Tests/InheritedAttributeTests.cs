@@ -20,7 +20,7 @@ public sealed class InheritedAttributeTests
                 Paid + "[Publishes<Paid>] public abstract class B { [Command] public void Pay(CommandContext c) => c.Publish(new Paid(1)); }"),
             "M");
         var replica = new LoneReplica(probe);
-        replica.Applier.Tables.RaiseLevel(FeatureLevels.Background);
+        replica.AppliedRing.Tables.RaiseLevel(FeatureLevels.Background);
 
         Assert.True(replica.Apply("Pay", []).KeepsChanges);
     }

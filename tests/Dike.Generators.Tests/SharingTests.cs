@@ -84,10 +84,10 @@ public sealed class SharingTests
     {
         Twins twins = new(members, share, "");
         twins.Apply("Pass");
-        object? machine = twins.Live.Applier.States.Find("key");
+        object? machine = twins.Live.AppliedRing.States.Find("key");
 
         Assert.True(twins.Apply("Share").KeepsChanges);
-        Assert.Same(machine, twins.Live.Applier.States.Find("key"));
+        Assert.Same(machine, twins.Live.AppliedRing.States.Find("key"));
     }
 
     [Fact]

@@ -156,7 +156,7 @@ public sealed class SortedStateTests
             "M");
         var replica = new LoneReplica(probe);
         replica.Apply("Add", [9]);
-        replica.Applier.States.Replace("key", probe.Import(Convert.FromHexString(replica.State())));
+        replica.AppliedRing.States.Replace("key", probe.Import(Convert.FromHexString(replica.State())));
 
         Assert.Equal(CallStatus.Failed, replica.Apply("Add", [0]).Status);
         Assert.Equal(1, BitConverter.ToInt32(replica.Apply("Add", [3]).Value.Span));

@@ -133,7 +133,7 @@ public sealed class StateCollectionTests
         foreach ((string command, int bytes) in new[] { ("Add", 9), ("Set", 17), ("Queue", 25) })
         {
             replica.Apply(command, [7, 0, 0, 0]);
-            StateImage image = replica.Applier.States.TakeImage("key")!;
+            StateImage image = replica.AppliedRing.States.TakeImage("key")!;
             Assert.NotEmpty(image.Measure().ToArray());
 
             Assert.Equal(replica.State(), string.Concat(image.Read(new()).Select(piece => Convert.ToHexString(piece.Bytes.Span))));
@@ -149,7 +149,7 @@ public sealed class StateCollectionTests
         stepped.LargeStateBytes = 200;
         LoneReplica[] replicas = [new(plain), new(tracked, stepped), new(tracked)];
         var seen = new HashSet<CallStatus>();
-        var snapshots = new SteppedSnapshots(replicas[1].Applier);
+        var snapshots = new SteppedSnapshots(replicas[1].AppliedRing);
         for (int round = 1; round <= 500; round++)
         {
             seen.Add(ApplyToAll(replicas, WireNames.TagOf("Step"), BitConverter.GetBytes(random.Next())));
@@ -162,13 +162,13 @@ public sealed class StateCollectionTests
 
             if (random.Next(5) == 0 && replicas[0].State() is { Length: > 0 } state)
             {
-                replicas[2].Applier.States.Replace("key", tracked.Import(Convert.FromHexString(state)));
+                replicas[2].AppliedRing.States.Replace("key", tracked.Import(Convert.FromHexString(state)));
             }
 
             var query = new Call(1, 0, "M", WireNames.TagOf("Order"), IsQuery: true, default, default, 0, 0, 0, "key", default);
-            StoredResult order = replicas[1].Applier.Query(query);
+            StoredResult order = replicas[1].AppliedRing.Query(query);
             Assert.Equal(CallStatus.Done, order.Status);
-            Assert.True(order.Value.Span.SequenceEqual(replicas[2].Applier.Query(query).Value.Span));
+            Assert.True(order.Value.Span.SequenceEqual(replicas[2].AppliedRing.Query(query).Value.Span));
         }
 
         Assert.Equal(3, seen.Count);
@@ -226,13 +226,13 @@ public sealed class StateCollectionTests
         };
         ApplyToAll(replicas, TransactionPart.Tag, prepare.Encode().ToArray());
 
-        TransactionTable table = replicas[^1].Applier.Transactions;
+        TransactionTable table = replicas[^1].AppliedRing.Transactions;
         if (replicas.Length > 1 && random.Next(2) == 0 && table.Find(id) is { } prepared)
         {
             // As a restart from a snapshot does.
             byte[] item = TransactionCodec.ItemsOf(table).First().ToArray();
             table.Remove(prepared);
-            TransactionCodec.Read(item, table, replicas[^1].Applier.Type);
+            TransactionCodec.Read(item, table, replicas[^1].AppliedRing.Type);
         }
 
         whilePrepared?.Invoke();
@@ -244,12 +244,12 @@ public sealed class StateCollectionTests
 
     private static CallStatus ApplyToAll(LoneReplica[] replicas, uint method, byte[] arguments)
     {
-        long slot = replicas[0].Applier.Applied.Value + 1;
+        long slot = replicas[0].AppliedRing.Applied.Value + 1;
         var entry = new LogEntry(LogEntryKind.Command, 0, new CommandId(1, 1, (ulong)slot), (ulong)slot - 1, default, method, "key", arguments);
         var outcomes = replicas.Select(replica =>
         {
             StoredResult result = replica.Apply(new BatchHeader(1, slot, 42, long.MaxValue, 1 << 20), entry)[0].Result!;
-            return (slot, result.Status, result.Code, Convert.ToHexString(result.Value.Span), StateHash.Compute(replica.Applier));
+            return (slot, result.Status, result.Code, Convert.ToHexString(result.Value.Span), StateHash.Compute(replica.AppliedRing));
         });
         return Assert.Single(outcomes.Distinct().ToList()).Status;
     }

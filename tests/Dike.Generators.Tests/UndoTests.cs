@@ -99,7 +99,7 @@ public sealed class UndoTests
             }
         }
 
-        Assert.Equal((twin.Applier.Chain.Value, twin.Applier.Timers.Count), (replica.Applier.Chain.Value, replica.Applier.Timers.Count));
+        Assert.Equal((twin.AppliedRing.Chain.Value, twin.AppliedRing.Timers.Count), (replica.AppliedRing.Chain.Value, replica.AppliedRing.Timers.Count));
 
         // Some ran again, and none more than once.
         Assert.InRange((int)probe.Create().GetType().GetField("Runs")!.GetValue(null)!, (2 * Commands) + 100, 3 * Commands);
@@ -128,7 +128,7 @@ public sealed class UndoTests
             Assert.Equal(n == 0 ? "" : Convert.ToHexString(BitConverter.GetBytes(hashes[key])), Convert.ToHexString(result.Value.Span));
             if (command is 3_000 or 30_000)
             {
-                replica.Applier.ReleaseLog();
+                replica.AppliedRing.ReleaseLog();
             }
         }
     }
@@ -250,7 +250,7 @@ public sealed class UndoTests
 
         replica.Apply("Fail", []);
 
-        object machine = replica.Applier.States.Find("key")!;
+        object machine = replica.AppliedRing.States.Find("key")!;
         Assert.Equal("1:500:2 1:500:2 2:500:1 2:500:0 2:600:2 2:600:2", machine.GetType().GetMethod("Seen")!.Invoke(machine, null));
         Assert.Equal(before, replica.State());
 
@@ -269,7 +269,7 @@ public sealed class UndoTests
             """);
         replica.Apply("Set", []);
         replica.Apply(new BatchHeader(1, 2, Seed: 1, long.MaxValue, MaxTimers: 5), LogEntry.FireTimer(new TimerId(1, Slot.First, 0), default));
-        Assert.Equal(0, replica.Applier.Timers.Count);
+        Assert.Equal(0, replica.AppliedRing.Timers.Count);
         Enumerable.Repeat("Do", UndoPoints.MostSlots).ToList().ForEach(command => replica.Apply(command, []));
         string before = replica.State();
 
@@ -322,9 +322,9 @@ public sealed class UndoTests
             [Command] public void Fire(string text) { }
             """);
         replica.Apply("Set", [1]);
-        Assert.Equal(0, replica.Applier.Timers.Count);
+        Assert.Equal(0, replica.AppliedRing.Timers.Count);
         replica.Apply("Set", [0]);
-        Assert.Equal(1, replica.Applier.Timers.Count);
+        Assert.Equal(1, replica.AppliedRing.Timers.Count);
     }
 
     [Fact]

@@ -20,7 +20,7 @@ internal sealed record ReplayCheck(GroupId Group, int Partition, Slot Slot, long
 {
     /// <summary>Exports all states of a group.</summary>
     /// <returns>Null if a state cannot be written.</returns>
-    public static ReplayCheck? Of(Applier applier)
+    public static ReplayCheck? Of(AppliedRing applier)
     {
         var hash = new StateHash();
         var output = new ArrayBufferWriter<byte>();
@@ -73,7 +73,7 @@ internal sealed record ReplayCheck(GroupId Group, int Partition, Slot Slot, long
     public bool Fails(MachineType type, RecoveredState log, RestoredState? state, CancellationToken cancellationToken)
     {
         Invariant.Require(CanReplay(log), $"slot {Slot} of a log through {log.Last}");
-        var applier = new Applier(new GroupDescription(Group, type.Contract.Name, Partition, [], ReplicaId.None), type, self: default);
+        var applier = new AppliedRing(new GroupDescription(Group, type.Contract.Name, Partition, [], ReplicaId.None), type, self: default);
         try
         {
             SnapshotRecovery.Restore(applier, state);
@@ -85,7 +85,7 @@ internal sealed record ReplayCheck(GroupId Group, int Partition, Slot Slot, long
         }
     }
 
-    private bool Fails(Applier applier, RecoveredState log, CancellationToken cancellationToken)
+    private bool Fails(AppliedRing applier, RecoveredState log, CancellationToken cancellationToken)
     {
         EntryBatch[] batches = [.. log.Log.TakeWhile(batch => batch.First <= Slot)];
         foreach (EntryBatch batch in batches)

@@ -363,7 +363,7 @@ internal sealed class Shard
             Dispatch.Answer(input.Ticket, Answer.NotLeader(input.Ticket, leader));
         }
         else if (host is not { IsSharedLog: false, Core.Members.Role: not ReplicaRole.Retired } || IsGivenUp(host)
-            || DeletedRings.Refuses(_control.Map, call, host.Core.Applier.Transactions))
+            || DeletedRings.Refuses(_control.Map, call, host.Core.AppliedRing.Transactions))
         {
             Dispatch.Answer(input.Ticket, new CallResult(call.Correlation, CallStatus.UnknownGroup, Outcome.NotApplied, 0, "", $"Node '{_setup.Identity.Name}' runs no replica of group {call.Group}.", default));
         }

@@ -89,7 +89,7 @@ internal sealed class SeededRun(VirtualCluster cluster, FaultSource source, bool
 
     private void Drain(ClientShell shell)
     {
-        if (cluster.Replicas.Any(replica => replica.Applier.Outbox.Head.IsUsed || replica.Applier.Events.IsUsed))
+        if (cluster.Replicas.Any(replica => replica.AppliedRing.Outbox.Head.IsUsed || replica.AppliedRing.Events.IsUsed))
         {
             Finish("the wait for messages and effects", IdleAsync(shell, ignoresPaused: true));
         }

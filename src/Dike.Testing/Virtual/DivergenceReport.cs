@@ -13,10 +13,10 @@ internal static class DivergenceReport
             from node in nodes
             from host in node.Shard?.Groups is { IsInTurn: false } table ? table.Rings : []
             where EvidenceAsked.CanAnswer(host)
-            orderby host.IsHalted descending, host.Core.Applier.Evidence.IsHeld descending
-            group (node.Name, Host: host) by (host.Description.Group, host.Core.Applier.Type.Build) into replicas
+            orderby host.IsHalted descending, host.Core.AppliedRing.Evidence.IsHeld descending
+            group (node.Name, Host: host) by (host.Description.Group, host.Core.AppliedRing.Type.Build) into replicas
             let found = Search([.. replicas])
-            where found is not null && (found.IsCertain || replicas.First().Host.Core.Applier.Evidence.IsHeld)
+            where found is not null && (found.IsCertain || replicas.First().Host.Core.AppliedRing.Evidence.IsHeld)
             orderby found.Key is null
             select found.Description;
         return string.Join(' ', differences.Take(1).Append(failure));
@@ -28,6 +28,6 @@ internal static class DivergenceReport
         return DifferenceSearch.RunAsync(replicas[0].Host.Core.Machine, nodes, Ask).GetAwaiter().GetResult();
 
         Task<ReadOnlyMemory<byte>> Ask(string node, string key, int offset) =>
-            Task.FromResult(replicas[Array.IndexOf(nodes, node)].Host.Core.Applier.Evidence.Read(key, offset, int.MaxValue));
+            Task.FromResult(replicas[Array.IndexOf(nodes, node)].Host.Core.AppliedRing.Evidence.Read(key, offset, int.MaxValue));
     }
 }

@@ -105,7 +105,7 @@ internal sealed class IdleWait(VirtualCluster cluster)
             yield break;
         }
 
-        OutboxTable table = leader.Applier.Outbox;
+        OutboxTable table = leader.AppliedRing.Outbox;
         OutboxItem?[] items = [table.Messages.Oldest, IgnoresPaused && table.Head.IsPaused ? null : table.Effects.Oldest, table.Inbox.Oldest];
         foreach (OutboxItem item in items.OfType<OutboxItem>())
         {

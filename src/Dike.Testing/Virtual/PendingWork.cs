@@ -8,17 +8,17 @@ internal sealed record PendingWork(string Ring, int Partition, GroupCore? Leader
 {
     /// <summary>Null unless the item is an effect that this build has.</summary>
     public EffectPolicy? Policy => Item?.Kind == WorkKind.Effect
-        ? Leader!.Applier.Type.Effects.FirstOrDefault(policy => policy.Handler.Method.Tag == Item.Method)
+        ? Leader!.AppliedRing.Type.Effects.FirstOrDefault(policy => policy.Handler.Method.Tag == Item.Method)
         : null;
 
     /// <summary>The next event of each registered consumer that has one, as an item whose peer is the consumer.</summary>
     public static IEnumerable<PendingWork> OfConsumers(GroupCore leader, bool ignoresPaused) =>
         from consumer in leader.Feed.Policy.Consumers
-        let position = leader.Applier.Events.Find(consumer.Consumer) ?? new(consumer.Consumer)
-        where position.State == DikeConsumerState.Running && !(ignoresPaused && leader.Applier.Outbox.Head.IsPaused)
-        where (ConsumerRun.IsBehind(position, leader.Applier) && !consumer.IsHeldAt(position, leader.Applier.Events))
+        let position = leader.AppliedRing.Events.Find(consumer.Consumer) ?? new(consumer.Consumer)
+        where position.State == DikeConsumerState.Running && !(ignoresPaused && leader.AppliedRing.Outbox.Head.IsPaused)
+        where (ConsumerRun.IsBehind(position, leader.AppliedRing) && !consumer.IsHeldAt(position, leader.AppliedRing.Events))
             || (consumer.Start is not null && leader.Feed.OwesStart(consumer.Consumer))
-        let next = leader.Applier.Events.Retained.After(position.Through).FirstOrDefault()
+        let next = leader.AppliedRing.Events.Retained.After(position.Through).FirstOrDefault()
         let item = new OutboxItem(WorkKind.Event, next.Key ?? "", next.Type, default) { Sequence = next.Sequence, PeerKey = consumer.Consumer }
         select new PendingWork(leader.Description.Ring, leader.Description.Partition, leader, item);
 
@@ -30,14 +30,14 @@ internal sealed record PendingWork(string Ring, int Partition, GroupCore? Leader
 
     private static string DescribeConsumer(GroupCore leader, OutboxItem next) =>
         $"consumer '{next.PeerKey}', at {(next.Sequence == 0 ? "its start or a parked event" : $"an event of key '{next.Key}'")}. " + (
-        leader.Applier.Outbox.Head.IsPaused
+        leader.AppliedRing.Outbox.Head.IsPaused
             ? "It is paused with the effects, as after a restore. Call Client.Admin.ResumeEffectsAsync()."
             : $"Last error: {leader.Feed.Find(next.PeerKey)?.Error ?? "none."}");
 
     private static string Describe(GroupCore leader, OutboxItem item)
     {
-        OutboxTable table = leader.Applier.Outbox;
-        string method = leader.Applier.Contract.Find(item.Method)?.Name ?? $"{item.Method:x8}";
+        OutboxTable table = leader.AppliedRing.Outbox;
+        string method = leader.AppliedRing.Contract.Find(item.Method)?.Name ?? $"{item.Method:x8}";
         string what = item.Kind switch
         {
             WorkKind.Message =>

@@ -22,11 +22,11 @@ internal sealed class FailureRuns
     private readonly MachineType<AccountSum> _type = new();
     private readonly List<AppliedCommand> _applied = [];
     private readonly GroupOutputs _outputs = new();
-    private readonly Applier _applier;
+    private readonly AppliedRing _applier;
 
     private FailureRuns()
     {
-        _applier = new Applier(
+        _applier = new AppliedRing(
             new GroupDescription(new GroupId(1), "sums", 0, [], new ReplicaId(1)),
             _type,
             default,

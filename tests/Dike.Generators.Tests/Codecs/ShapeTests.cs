@@ -101,7 +101,7 @@ public sealed class ShapeTests(ShapeMachines machines) : IClassFixture<ShapeMach
             }
         }
 
-        Assert.Equal(replicas[0].Applier.Chain.Value, replicas[1].Applier.Chain.Value);
+        Assert.Equal(replicas[0].AppliedRing.Chain.Value, replicas[1].AppliedRing.Chain.Value);
     }
 
     /// <summary>Any byte changed to the worst values: refused or read as another value, but never another exception, and never more memory than the bytes justify.</summary>

@@ -3,7 +3,7 @@ using Dike.Node.Replicated;
 namespace Dike.Generators.Tests.Consumers;
 
 /// <summary>Writes one snapshot after the other in steps. Each must have the hash that whole exports gave at its slot.</summary>
-internal sealed class SteppedSnapshots(Applier applier)
+internal sealed class SteppedSnapshots(AppliedRing applier)
 {
     private SnapshotWriter? _writer;
     private UInt128 _hash;

@@ -100,7 +100,7 @@ public sealed class PlainObjectTests
     private static Outcome Run(string name, History history, int level, bool exports = true)
     {
         var replica = new LoneReplica(MachineProbe.Of(Built.Value, name));
-        replica.Applier.Tables.RaiseLevel(level);
+        replica.AppliedRing.Tables.RaiseLevel(level);
         var show = new Call(1, 0, name, WireNames.TagOf("Show"), IsQuery: true, default, default, 0, 0, 0, "key", default);
         (List<string> shown, List<string> states, List<string> errors) = ([], [], []);
         for (int step = 0; step < Steps; step++)
@@ -110,7 +110,7 @@ public sealed class PlainObjectTests
                 errors.Add(failed.LocalMessage ?? "");
             }
 
-            StoredResult answer = replica.Applier.Query(show);
+            StoredResult answer = replica.AppliedRing.Query(show);
             shown.Add(answer.Status == CallStatus.Done ? Encoding.UTF8.GetString(answer.Value.Span[sizeof(int)..]) : "failed");
             states.Add(exports ? replica.State() : "");
         }
@@ -143,7 +143,7 @@ public sealed class PlainObjectTests
 
     private static StoredResult Send(LoneReplica replica, byte[] part)
     {
-        long slot = replica.Applier.Applied.Value + 1;
+        long slot = replica.AppliedRing.Applied.Value + 1;
         var entry = new LogEntry(LogEntryKind.Command, 0, new CommandId(1, 1, (ulong)slot), 0, default, TransactionPart.Tag, "key", part);
         return replica.Apply(new BatchHeader(1, slot, 42, long.MaxValue, 1 << 20), entry)[0].Result!;
     }

@@ -37,7 +37,7 @@ public sealed class GuardTests(GuardTests.Builds builds) : IClassFixture<GuardTe
     {
         (LoneReplica replica, object machine, string before) = Reject(builds.Of(body));
 
-        Assert.Same(machine, replica.Applier.States.Find("key"));
+        Assert.Same(machine, replica.AppliedRing.States.Find("key"));
         Assert.Equal(before, replica.State());
     }
 
@@ -174,7 +174,7 @@ public sealed class GuardTests(GuardTests.Builds builds) : IClassFixture<GuardTe
     {
         var replica = new LoneReplica(probe);
         Assert.Equal(CallStatus.Done, replica.Apply("Start", []).Status);
-        (object machine, string before) = (replica.Applier.States.Find("key")!, replica.State());
+        (object machine, string before) = (replica.AppliedRing.States.Find("key")!, replica.State());
         Assert.Equal(CallStatus.Rejected, replica.Apply("Do", Sent).Status);
         return (replica, machine, before);
     }

@@ -58,9 +58,9 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
         // The check throws the machine away, whether it fails the command or makes copies.
         var replica = new LoneReplica(probe);
         replica.Apply("Fill", []);
-        object first = replica.Applier.States.Find("key")!;
+        object first = replica.AppliedRing.States.Find("key")!;
         Assert.All(Enumerable.Range(0, 4), n => Assert.NotEqual(CallStatus.ContractMismatch, replica.Apply("Do", [(byte)n, .. Sent]).Status));
-        Assert.NotSame(first, replica.Applier.States.Find("key"));
+        Assert.NotSame(first, replica.AppliedRing.States.Find("key"));
     }
 
     [SampledTheory]
@@ -235,7 +235,7 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
         MachineProbe probe = Build($"public readonly List<List<int>> A = [[]]; public DateTime When; [Command] public void Do() {{ }} public void Spoil() => {spoil};");
         var replica = new LoneReplica(probe);
         replica.Apply("Do", []);
-        object machine = replica.Applier.States.Find("key")!;
+        object machine = replica.AppliedRing.States.Find("key")!;
         machine.GetType().GetMethod("Spoil")!.Invoke(machine, null);
 
         GroupHaltedException halt = Assert.Throws<GroupHaltedException>(() => Enumerable.Range(0, 1_000).ToList().ForEach(_ => Assert.Equal(CallStatus.Done, replica.Apply("Do", []).Status)));
@@ -273,7 +273,7 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
 
         static SnapshotWriter SnapshotOf(LoneReplica replica)
         {
-            var writer = new SnapshotWriter(replica.Applier, 1, "ring", 0, 4_096);
+            var writer = new SnapshotWriter(replica.AppliedRing, 1, "ring", 0, 4_096);
             writer.Continue(int.MaxValue);
             return writer;
         }
@@ -304,8 +304,8 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
         Enumerable.Range(0, 2_000).ToList().ForEach(_ => replica.Apply("Do", []));
         Assert.Equal(1, BitConverter.ToInt32(replica.Apply("Tell", []).Value.Span));
 
-        replica.Applier.ReleaseLog();
-        Assert.True(replica.Applier.States.TryCapture("key", out _, out _));
+        replica.AppliedRing.ReleaseLog();
+        Assert.True(replica.AppliedRing.States.TryCapture("key", out _, out _));
         Enumerable.Range(0, 2_000).ToList().ForEach(_ => replica.Apply("Do", []));
 
         Assert.Equal(2, BitConverter.ToInt32(replica.Apply("Tell", []).Value.Span));

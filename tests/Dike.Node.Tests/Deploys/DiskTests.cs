@@ -103,7 +103,7 @@ public sealed class DiskTests
         }
 
         await run.RollAsync<Wallet>(away);
-        Assert.Equal(2, ReplicaOn(away).Applier.Tables.Disk!.Top.Chain.Count());
+        Assert.Equal(2, ReplicaOn(away).AppliedRing.Tables.Disk!.Top.Chain.Count());
         await VerifyAsync(run);
     });
 
@@ -117,7 +117,7 @@ public sealed class DiskTests
         await run.RollAsync<Wallet>(donors);
         await run.StartAsync<Wallet>(away);
         int snapshots = 0;
-        for (; away.ReplicaOf(1)?.Applier.States.Count is not >= Keys && snapshots < 200; snapshots++)
+        for (; away.ReplicaOf(1)?.AppliedRing.States.Count is not >= Keys && snapshots < 200; snapshots++)
         {
             await run.PayAsync(1);
             await Task.WhenAll(donors.Select(node => node.SnapshotAsync()));

@@ -151,7 +151,7 @@ public sealed class LiveCopyTests
         await run.Nodes[1].StopAsync();
         await run.StartAsync<IndexedWallet>(run.Nodes[1]);
         await ReachAsync(run, ReplicaOn(run.Nodes[2]), Moment.Pause);
-        Assert.All(run.Nodes[..2], node => Assert.False(ReplicaOn(node).Applier.States.Indexes!.IsBuilding));
+        Assert.All(run.Nodes[..2], node => Assert.False(ReplicaOn(node).AppliedRing.States.Indexes!.IsBuilding));
 
         await UntilSwitchedAsync(run);
         await run.RollAsync<IndexedWallet>(run.Nodes[2]);
@@ -170,7 +170,7 @@ public sealed class LiveCopyTests
         await run.Client.Admin.PurgeAsync();
 
         Assert.Equal(1, run.Switches);
-        Assert.True(leader.Snapshot!.Slot >= ReplicaOn(run.Nodes[0]).Applier.Tables.Revision.Since);
+        Assert.True(leader.Snapshot!.Slot >= ReplicaOn(run.Nodes[0]).AppliedRing.Tables.Revision.Since);
         await run.RollAsync<WideWallet>(run.Nodes[2]);
     });
 
@@ -195,7 +195,7 @@ public sealed class LiveCopyTests
             await WatchAsync(run, "the pause", () => leader.Deploy.IsPaused);
             Assert.Null(leader.Deploy.Pace);
             await WatchAsync(run, "the switch", () => run.Switches > switches);
-            Assert.All(run.Nodes[..2], node => Assert.InRange(ReplicaOn(node).Applier.States.LiveBytesOf("huge"), 100_000, 101_000));
+            Assert.All(run.Nodes[..2], node => Assert.InRange(ReplicaOn(node).AppliedRing.States.LiveBytesOf("huge"), 100_000, 101_000));
             await Task.WhenAll(starting, paying);
             await run.RollAsync(AddWide, run.Nodes[2]);
             await run.Cluster.VerifyReplicasAsync();

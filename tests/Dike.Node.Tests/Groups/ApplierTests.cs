@@ -17,7 +17,7 @@ public sealed class ApplierTests
     private readonly GroupOutputs _outputs = new();
     private readonly List<AppliedCommand> _applied = [];
     private readonly Caller _caller = new(Now, 1);
-    private readonly Applier _applier = Make();
+    private readonly AppliedRing _applier = Make();
 
     [Fact]
     public void Apply_Commands_InSlotOrderOnce()
@@ -213,7 +213,7 @@ public sealed class ApplierTests
     [Fact]
     public void Apply_PartitionScope_AllKeysShareOneState()
     {
-        Applier shared = Make(new MachineType<SharedLedger>());
+        AppliedRing shared = Make(new MachineType<SharedLedger>());
         shared.Apply(Batch(1, _caller.Command(Ledger.Add, 1, "a"), _caller.Command(Ledger.Add, 2, "b")), _applied, _outputs);
 
         Assert.Equal(3, ((SharedLedger)shared.States.Find("c")!).Ledger.Value);
@@ -232,7 +232,7 @@ public sealed class ApplierTests
     [Fact]
     public void Apply_RandomAndTime_ComeFromTheLog()
     {
-        Applier twin = Make();
+        AppliedRing twin = Make();
         EntryBatch batch = Batch(1, _caller.CommandWithoutArgument(Ledger.Draw), _caller.CommandWithoutArgument(Ledger.Draw, "other"));
         _applier.Apply(batch, _applied, _outputs);
         twin.Apply(batch, _applied, _outputs);
@@ -282,7 +282,7 @@ public sealed class ApplierTests
         Assert.Empty(_outputs.Replies);
     }
 
-    private static Applier Make(MachineType? machine = null) => new(
+    private static AppliedRing Make(MachineType? machine = null) => new(
         new GroupDescription(new GroupId(1), "ledger", 0, [new GroupMember(new ReplicaId(1), 1, "node-1")], new ReplicaId(1)),
         machine ?? new MachineType<Ledger>(),
         Self);
@@ -298,9 +298,9 @@ public sealed class ApplierTests
     private static EntryBatch Batch(long first, BatchHeader header, Holder holder, Call[] calls) => new(
         new Slot(first), calls.Length, EntryKind.Commands, BatchCodec.Encode(header, [.. calls.Select(call => LogEntry.Command(call, holder))]));
 
-    private static Ledger State(Applier applier) => (Ledger)applier.States.Find(Key)!;
+    private static Ledger State(AppliedRing applier) => (Ledger)applier.States.Find(Key)!;
 
-    private static byte[] Export(Applier applier)
+    private static byte[] Export(AppliedRing applier)
     {
         Assert.True(applier.States.TryExport(State(applier), out ReadOnlySpan<byte> state, out _));
         return state.ToArray();

@@ -17,7 +17,7 @@ public sealed class CallMigrationTests
     private static readonly GroupAddress Address = new("Store", "Store", "k");
     private static readonly TransactionId Foreign = new(2, 1, 1);
 
-    private Applier _applier = Make(Old);
+    private AppliedRing _applier = Make(Old);
 
     /// <summary>Two nameless pieces, in the layout of the running build.</summary>
     private byte[] Goods => _applier.Type == Old ? [2, 2, 0, 0, 0, 0, 0, 0, 0] : [3, 0, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0];
@@ -143,7 +143,7 @@ public sealed class CallMigrationTests
         GoldenFile.Matches("Groups/Snapshots/SnapshotLayouts.hex", Save().Bytes);
     }
 
-    private static Applier Make(MachineType type) => new(
+    private static AppliedRing Make(MachineType type) => new(
         new GroupDescription(new GroupId(1), "Store", 0, [], ReplicaId.None),
         type,
         new Holder(1, 1),

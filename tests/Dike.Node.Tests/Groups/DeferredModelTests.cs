@@ -38,8 +38,8 @@ public sealed class DeferredModelTests
     private void Run(int seed)
     {
         var random = new Random(seed);
-        Applier applier = Make();
-        Applier twin = Make();
+        AppliedRing applier = Make();
+        AppliedRing twin = Make();
         var model = new Model();
         var applied = new List<AppliedCommand>();
         long time = Day;
@@ -87,7 +87,7 @@ public sealed class DeferredModelTests
         }
     }
 
-    private static Applier Make() => new(
+    private static AppliedRing Make() => new(
         new GroupDescription(new GroupId(1), "queue", 0, [new GroupMember(new ReplicaId(1), 1, "node-1")], new ReplicaId(1)), Machine, new Holder(1, 1));
 
     private static LogEntry Entry((CommandId Id, string Method, long Item) command) => new(

@@ -116,7 +116,7 @@ public sealed class FirstUndoTests
     private sealed class Log(MachineType type, Random random)
     {
         private SnapshotWriter? _writer;
-        private readonly Applier _applier = new(
+        private readonly AppliedRing _applier = new(
             new GroupDescription(new GroupId(1), "trail", 0, [], new ReplicaId(1)), type, default, founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node-1", 5)]));
 
         private readonly Caller _caller = new(Start, 1);

@@ -26,16 +26,16 @@ public sealed class GroupLevelTests
         Caller caller = group.NewCaller();
         group.CallLeader(caller.Command(Ledger.Add, 1, "before"));
         group.HashOfAll();
-        Assert.All(group.Nodes, node => Assert.Equal(0, node.Core.Applier.Tables.Level));
+        Assert.All(group.Nodes, node => Assert.Equal(0, node.Core.AppliedRing.Tables.Level));
 
         known = [4, 3];
         group.CallLeader(caller.Command(Ledger.Add, 1, "after"));
-        Slot changed = group.Leader!.Core.Applier.Applied;
+        Slot changed = group.Leader!.Core.AppliedRing.Applied;
         group.Crash(group.Nodes[2]);
         group.Start(group.Nodes[2]);
         group.HashOfAll();
 
-        Assert.All(group.Nodes.Select(node => node.Core.Applier), applier => Assert.Equal(
+        Assert.All(group.Nodes.Select(node => node.Core.AppliedRing), applier => Assert.Equal(
             (4, 0, changed.Value), (applier.Tables.Level, applier.States.At("before").Changed, applier.States.At("after").Changed)));
     }
 
@@ -46,7 +46,7 @@ public sealed class GroupLevelTests
         Caller caller = group.NewCaller();
         group.CallLeader(caller.Command(Ledger.Add, 1, "idle"));
         group.CallLeader(caller.Command(Ledger.Add, 1, "busy"));
-        Applier applier = group.Leader!.Core.Applier;
+        AppliedRing applier = group.Leader!.Core.AppliedRing;
         RestoreEquivalenceTests.Write(applier, 1);
         ((Ledger)applier.States.Find("idle")!).Value = 9;
 
@@ -66,7 +66,7 @@ public sealed class GroupLevelTests
         var group = new GroupHarness(1, options: WithRecords);
         Caller caller = group.NewCaller();
         group.CallLeader(caller.Command(Ledger.Add, 1, "key"));
-        Applier applier = group.Leader!.Core.Applier;
+        AppliedRing applier = group.Leader!.Core.AppliedRing;
         Slot changed = applier.Applied;
 
         group.CallLeader(caller.Command(throws ? Ledger.AddThenThrow : Ledger.AddThenReject, 1, "key"));
@@ -81,7 +81,7 @@ public sealed class GroupLevelTests
         var group = new GroupHarness(1, options: WithRecords, machine: old);
         uint add = old.Contract.Methods.Single(method => !method.IsQuery).Tag;
         group.CallLeader(group.NewCaller().Command(add, 7, "key") with { Machine = "Purse" });
-        var content = RestoreEquivalenceTests.Write(group.Leader!.Core.Applier, 1);
+        var content = RestoreEquivalenceTests.Write(group.Leader!.Core.AppliedRing, 1);
 
         StateTable same = SnapshotLoader.Load(content, 1, new MachineType<OldPurse>()).Tables.States;
         StateTable edited = SnapshotLoader.Load(content, 1, new MachineType<NewPurse>()).Tables.States;

@@ -19,7 +19,7 @@ public sealed class IndexSelectionTests
 {
     private readonly AppliedMachine<NameTag> _tags = new();
 
-    private IndexDefinition Index => _tags.Applier.Contract.Indexes[0];
+    private IndexDefinition Index => _tags.AppliedRing.Contract.Indexes[0];
 
     [Fact]
     public void Selection_HasItsStoredBytes()
@@ -62,9 +62,9 @@ public sealed class IndexSelectionTests
     {
         IndexRange range = new IndexQuery(Index, ["Ann"]).Range;
 
-        Assert.Null(IndexReads.FindMismatch(new Scan(ScanKind.SelectKeys) { Index = range }, _tags.Applier));
+        Assert.Null(IndexReads.FindMismatch(new Scan(ScanKind.SelectKeys) { Index = range }, _tags.AppliedRing));
         Assert.Matches(
             "ByName.*answers no plain range",
-            IndexReads.FindMismatch(new Scan(ScanKind.InspectIndex) { Index = range with { Selection = null } }, _tags.Applier));
+            IndexReads.FindMismatch(new Scan(ScanKind.InspectIndex) { Index = range with { Selection = null } }, _tags.AppliedRing));
     }
 }

@@ -20,7 +20,7 @@ public sealed class ReleaseTests
         })];
     }
 
-    private SessionTable Sessions => _harness.Leader!.Core.Applier.Sessions;
+    private SessionTable Sessions => _harness.Leader!.Core.AppliedRing.Sessions;
 
     private ulong[] Open => [.. Sessions.Find(_calls[0].CommandId)!.Open.ToArray().Select(open => open.Sequence)];
 
@@ -123,7 +123,7 @@ public sealed class ReleaseTests
 
         Run(1, 2, 4);
         Release(through: 4, 1, 3);
-        var writer = new SnapshotWriter(_harness.Leader!.Core.Applier, 1, "BlockingQueue", 0, 1 << 20);
+        var writer = new SnapshotWriter(_harness.Leader!.Core.AppliedRing, 1, "BlockingQueue", 0, 1 << 20);
         writer.Continue(int.MaxValue);
         writer.End();
         byte[] content = [.. writer.TakeBlocks().SelectMany(block => block.Bytes.ToArray())];
@@ -161,6 +161,6 @@ public sealed class ReleaseTests
         _harness.Crash(leader);
         _harness.Start(leader);
         _harness.ElectLeader();
-        Assert.NotEmpty(leader.Core.Applier.Sessions.Releases);
+        Assert.NotEmpty(leader.Core.AppliedRing.Sessions.Releases);
     }
 }

@@ -44,7 +44,7 @@ public sealed class RevisionFormatTests
         var group = new GroupHarness(1, options: new GroupOptions { ClusterLevel = () => FeatureLevels.Revisions }, machine: old);
         uint add = old.Contract.Methods.Single(method => !method.IsQuery).Tag;
         group.CallLeader(group.NewCaller().Command(add, 7, "key") with { Machine = "Purse" });
-        SnapshotContent content = RestoreEquivalenceTests.Write(group.Leader!.Core.Applier, 1);
+        SnapshotContent content = RestoreEquivalenceTests.Write(group.Leader!.Core.AppliedRing, 1);
         byte[] bytes = new byte[content.Info.Bytes + content.BlockBytes];
         for (int block = 0; block * content.BlockBytes < content.Info.Bytes; block++)
         {

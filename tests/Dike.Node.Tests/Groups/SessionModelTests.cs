@@ -36,7 +36,7 @@ public sealed class SessionModelTests
         var random = new Random(seed);
         var model = new SessionModel(Expiry);
         var description = new GroupDescription(new GroupId(1), "ledger", 0, [new GroupMember(new ReplicaId(1), 1, "node-1")], new ReplicaId(1));
-        var applier = new Applier(description, new MachineType<Ledger>(), new Holder(1, 1));
+        var applier = new AppliedRing(description, new MachineType<Ledger>(), new Holder(1, 1));
         var applied = new List<AppliedCommand>();
         long time = TimeSpan.FromDays(1).Ticks;
         var sent = new List<LogEntry>();

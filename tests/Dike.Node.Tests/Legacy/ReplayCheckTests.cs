@@ -34,7 +34,7 @@ public sealed class ReplayCheckTests
     public void Fails_SkipCountsIfItLiesBeforeTheSlot_AndVoidsTheCheckFromBehindIt()
     {
         EntryBatch[] log = [Batch(1, _caller.Command(Ledger.Add, 5)), Batch(2, LogEntry.Skip(1)), Batch(3, _caller.Command(Ledger.Add, 1))];
-        Applier skipping = Make();
+        AppliedRing skipping = Make();
         skipping.Skipped.Learn(Slot.First, new Slot(2), Slot.None);
         ReplayCheck behind = CheckOf(skipping, log);
 
@@ -49,7 +49,7 @@ public sealed class ReplayCheckTests
     [InlineData(6, 1, true)]
     public void Fails_CheckWithinABatch_GoesByTheCommandsThroughItsSlot(long first, long second, bool fails)
     {
-        Applier applier = Make();
+        AppliedRing applier = Make();
         applier.Apply(Batch(1, Add(5), Add(1)), Slot.First, [], new GroupOutputs());
 
         Assert.Equal(fails, CheckOf(applier, []).Fails(Machine, LogOf(Batch(1, Add(first), Add(second))), null, Running));
@@ -68,11 +68,11 @@ public sealed class ReplayCheckTests
         Assert.False(check.CanReplay(LogOf(log[0] with { Payload = default, Lost = new LostPayload(9, 9) }, log[1])));
     }
 
-    private static Applier Make() => new(new GroupDescription(new GroupId(1), "ledger", 4, [], ReplicaId.None), Machine, new Holder(100, 1));
+    private static AppliedRing Make() => new(new GroupDescription(new GroupId(1), "ledger", 4, [], ReplicaId.None), Machine, new Holder(100, 1));
 
     private static ReplayCheck CheckOf(params EntryBatch[] log) => CheckOf(Make(), log);
 
-    private static ReplayCheck CheckOf(Applier applier, EntryBatch[] log)
+    private static ReplayCheck CheckOf(AppliedRing applier, EntryBatch[] log)
     {
         Array.ForEach(log, batch => applier.Apply(batch, [], new GroupOutputs()));
         return ReplayCheck.Of(applier)!;

@@ -76,7 +76,7 @@ public sealed class AskTests
         await run.Client.Buyer("key").BuyAsync(1, timeout: TimeSpan.FromSeconds(5));
         await run.WaitAsync(5.2);
 
-        Assert.All(run.Cluster.Replicas, replica => Assert.Equal(0, replica.Applier.Outbox.Waits.Count + replica.Applier.Outbox.Inbox.Count));
+        Assert.All(run.Cluster.Replicas, replica => Assert.Equal(0, replica.AppliedRing.Outbox.Waits.Count + replica.AppliedRing.Outbox.Inbox.Count));
         Assert.Matches("^TimedOut[^;]*$", await RepliesAsync(run));
     });
 
@@ -97,7 +97,7 @@ public sealed class AskTests
         await run.Client.Admin.StopMessageLoopsAsync();
 
         Assert.Equal("<1100>", await RepliesAsync(run));
-        Assert.All(run.Cluster.Replicas, replica => Assert.Null(replica.Applier.Outbox.LastLoop));
+        Assert.All(run.Cluster.Replicas, replica => Assert.Null(replica.AppliedRing.Outbox.LastLoop));
     });
 
     [Theory]
@@ -163,7 +163,7 @@ public sealed class AskTests
 
         string RefusalOf(MachineType next)
         {
-            Applier buyer = run.Cluster.Replicas.Single(one => one.Machine == nameof(Buyer)).Applier;
+            AppliedRing buyer = run.Cluster.Replicas.Single(one => one.Machine == nameof(Buyer)).AppliedRing;
             return Assert.Throws<Migration.MigrationException>(() => CallMigration.From(buyer.Type.Schema.Text, next)!.Migrate(buyer.Tables)).Message;
         }
     });
@@ -253,7 +253,7 @@ public sealed class AskTests
     /// <summary>Only after the replies of the first ring, which have no order with those of another.</summary>
     private static async Task CreateLaterAsync(DeployScript run)
     {
-        await run.Cluster.UntilAsync("replies", () => run.Cluster.Replicas.All(one => one.Machine != nameof(Shelf) || !one.Applier.Outbox.HasWork));
+        await run.Cluster.UntilAsync("replies", () => run.Cluster.Replicas.All(one => one.Machine != nameof(Shelf) || !one.AppliedRing.Outbox.HasWork));
         await run.Client.Admin.CreateRingAsync(nameof(Shelf), 1, 1, "later");
     }
 

@@ -18,11 +18,11 @@ internal sealed class AppliedTally
     public AppliedTally(int level = FeatureLevels.Newest, MachineType? build = null)
     {
         _group = new RecordedLog(new GroupDescription(new GroupId(1), "Tally", 0, [], ReplicaId.None), build ?? new MachineType<Tally>());
-        Applier = _group.CreateApplier(_group.CreateType());
+        AppliedRing = _group.CreateApplier(_group.CreateType());
         Apply(level == 0 ? LogEntry.NoOp() : LogEntry.RaiseLevel(level));
     }
 
-    public Applier Applier { get; }
+    public AppliedRing AppliedRing { get; }
 
     public long Now { get; set; } = TimeSpan.TicksPerDay;
 
@@ -44,41 +44,41 @@ internal sealed class AppliedTally
 
     public void Execute(SystemCommand command) => Command(TransactionPart.Tag, "system", command.Encode());
 
-    public void NameRevision() => Apply(new RevisionChange(RevisionChangeKind.Extend, Slot.None, Applier.Tables.Revision.Build.Own!).ToEntry());
+    public void NameRevision() => Apply(new RevisionChange(RevisionChangeKind.Extend, Slot.None, AppliedRing.Tables.Revision.Build.Own!).ToEntry());
 
     public void Apply(LogEntry entry)
     {
-        var header = new BatchHeader(Applier.Contract.Version, Now, 42, SessionExpiry.Ticks, 100_000)
+        var header = new BatchHeader(AppliedRing.Contract.Version, Now, 42, SessionExpiry.Ticks, 100_000)
         {
-            Secret = Applier.Tables.Level >= FeatureLevels.KeyedIds ? new IdSecret(7) : null,
+            Secret = AppliedRing.Tables.Level >= FeatureLevels.KeyedIds ? new IdSecret(7) : null,
         };
-        Applier.Apply(new EntryBatch(Applier.Applied + 1, 1, EntryKind.Commands, BatchCodec.Encode(header, [entry])), [], new ApplyOutputs());
+        AppliedRing.Apply(new EntryBatch(AppliedRing.Applied + 1, 1, EntryKind.Commands, BatchCodec.Encode(header, [entry])), [], new ApplyOutputs());
     }
 
     /// <summary>The tables of a snapshot of the applied slot.</summary>
-    public RecordTable Copy(MachineType? build = null) => Copies.Load(Copies.Save(Applier), 1, build ?? _group.CreateType()).Tables;
+    public RecordTable Copy(MachineType? build = null) => Copies.Load(Copies.Save(AppliedRing), 1, build ?? _group.CreateType()).Tables;
 
     /// <summary>Applies a set to a copy, which must then have the state of the applied slot.</summary>
     public void AssertLeadsHere(RecordTable copy, byte[] set)
     {
         var reader = new ChangeSetReader(copy, 1);
         reader.Add(set);
-        Assert.Equal(Describe(Copies.Load(Copies.Save(Applier), 1, copy.Type)), Describe(reader.End()));
+        Assert.Equal(Describe(Copies.Load(Copies.Save(AppliedRing), 1, copy.Type)), Describe(reader.End()));
     }
 
     private string[] Describe(RestoredState state)
     {
-        Applier applier = _group.CreateApplier(state.Tables.Type);
+        AppliedRing applier = _group.CreateApplier(state.Tables.Type);
         applier.Restore(state);
         return Copies.Describe(applier);
     }
 
-    private uint TagOf(string method) => Applier.Contract.Methods.Single(one => one.Name == method).Tag;
+    private uint TagOf(string method) => AppliedRing.Contract.Methods.Single(one => one.Name == method).Tag;
 
     private void Command(string method, string key, byte[] arguments)
     {
         Command(TagOf(method), key, arguments);
-        Assert.Equal(CallStatus.Done, Applier.Sessions.Find(new SessionId(Session, 1))!.Find(_sequence)!.Status);
+        Assert.Equal(CallStatus.Done, AppliedRing.Sessions.Find(new SessionId(Session, 1))!.Find(_sequence)!.Status);
     }
 
     private void Command(uint method, string key, ReadOnlyMemory<byte> arguments)

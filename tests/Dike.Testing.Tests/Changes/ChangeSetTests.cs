@@ -13,7 +13,7 @@ public sealed class ChangeSetTests
     // The level of the stored set. At it, an erasure also removes timers and effects.
     private readonly AppliedTally _tally = new(FeatureLevels.LoggedSets);
 
-    private RecordTable Source => _tally.Applier.Tables;
+    private RecordTable Source => _tally.AppliedRing.Tables;
 
     [Fact]
     public void EveryKind_GoesWholeOrIsTracked() =>
@@ -50,7 +50,7 @@ public sealed class ChangeSetTests
     public void PartOfASet_WithoutCounts_TakesPlacesBetweenItsEvents()
     {
         RecordTable child = _tally.Copy();
-        using var tracker = new ChangeTracker(_tally.Applier);
+        using var tracker = new ChangeTracker(_tally.AppliedRing);
         Array.ForEach(["own", "other", "own", "other", "own"], key => _tally.Add(key));
         new ChangeSetReader(child, 1).Add(Rewrite(Copies.BytesOf(tracker.Cut()), IsOwn));
         Assert.Equal(["own", "own", "own"], child.Events.Retained.ToArray().Select(one => one.Key));
@@ -114,17 +114,17 @@ public sealed class ChangeSetTests
         var tally = new AppliedTally(level, new MachineType<TerseTally>());
         var twin = new AppliedTally(level, new MachineType<TerseTally>());
         RecordTable copy = tally.Copy();
-        using var tracker = new ChangeTracker(tally.Applier);
+        using var tracker = new ChangeTracker(tally.AppliedRing);
         foreach (AppliedTally one in new[] { tally, twin })
         {
-            Array.ForEach(["kept", "changed", "dropped"], key => one.Applier.States.Replace(key, one.Applier.Type.Create()));
-            one.Applier.States.Replace("created", null);
+            Array.ForEach(["kept", "changed", "dropped"], key => one.AppliedRing.States.Replace(key, one.AppliedRing.Type.Create()));
+            one.AppliedRing.States.Replace("created", null);
         }
 
         using ChangeSetWriter writer = tracker.Cut();
         tally.Add("changed");
         tally.Add("created");
-        tally.Applier.States.Replace("dropped", null);
+        tally.AppliedRing.States.Replace("dropped", null);
 
         twin.AssertLeadsHere(copy, Copies.BytesOf(writer));
         tally.AssertLeadsHere(copy, Copies.BytesOf(tracker.Cut()));
@@ -135,11 +135,11 @@ public sealed class ChangeSetTests
     {
         Sample();
         RecordTable copy = _tally.Copy();
-        using var tracker = new ChangeTracker(_tally.Applier);
+        using var tracker = new ChangeTracker(_tally.AppliedRing);
 
         _tally.Now += 2 * ErasedKeys.KeepTicks;
         _tally.Session = _tally.Now;
-        _tally.Execute(new PurgeStep(new PurgeOrder(PurgeAction.Release, _tally.Applier.Applied.Value, 0, [])));
+        _tally.Execute(new PurgeStep(new PurgeOrder(PurgeAction.Release, _tally.AppliedRing.Applied.Value, 0, [])));
 
         byte[] set = Copies.BytesOf(tracker.Cut());
         Assert.Superset(new HashSet<string> { "-Sessions", "-Idempotency", "-Erasures", "-ErasedKeys" }, Copies.KindsIn(set));
@@ -152,7 +152,7 @@ public sealed class ChangeSetTests
     {
         Source.ErasedKeys.Load(Enumerable.Range(1, ErasedKeys.MaxCount).Select(number => (_tally.Now + number, (ulong)number + 10)));
         RecordTable copy = _tally.Copy();
-        using var tracker = new ChangeTracker(_tally.Applier);
+        using var tracker = new ChangeTracker(_tally.AppliedRing);
 
         Source.ErasedKeys.Remove(500);
         Source.ErasedKeys.Add(1, 2 * _tally.Now);
@@ -169,7 +169,7 @@ public sealed class ChangeSetTests
         tally.Add("a");
         RecordTable copy = tally.Copy(new MachineType<WideSharedTally>());
         ulong before = copy.Revision.MigratedHash;
-        using var tracker = new ChangeTracker(tally.Applier);
+        using var tracker = new ChangeTracker(tally.AppliedRing);
 
         tally.Add("b");
 
@@ -183,7 +183,7 @@ public sealed class ChangeSetTests
     {
         _tally.NameRevision();
         RecordTable copy = _tally.Copy(new MachineType<WideTally>());
-        using var tracker = new ChangeTracker(_tally.Applier);
+        using var tracker = new ChangeTracker(_tally.AppliedRing);
 
         _tally.PrepareSpread("a");
 
@@ -197,7 +197,7 @@ public sealed class ChangeSetTests
         _tally.NameRevision();
         _tally.Add("a");
         RecordTable copy = _tally.Copy(new MachineType<TerseTally>());
-        using var tracker = new ChangeTracker(_tally.Applier);
+        using var tracker = new ChangeTracker(_tally.AppliedRing);
         Assert.Null(copy.Revision.Refusal);
 
         for (int round = 0; round < 2; round++)
@@ -206,7 +206,7 @@ public sealed class ChangeSetTests
             var reader = new ChangeSetReader(copy, 1);
             reader.Add(Copies.BytesOf(tracker.Cut()));
 
-            Assert.Equal(_tally.Applier.Applied, reader.End().Slot);
+            Assert.Equal(_tally.AppliedRing.Applied, reader.End().Slot);
             Assert.Contains("A timer of Tally.Whistle", copy.Revision.Refusal, StringComparison.Ordinal);
             Assert.Equal(_tally.Copy(new MachineType<TerseTally>()).Revision.Refusal, copy.Revision.Refusal);
         }
@@ -220,8 +220,8 @@ public sealed class ChangeSetTests
     public void Tracker_AfterWhatNoSetCanTell_IsBroken(string cause)
     {
         var tally = new AppliedTally(level: 7);
-        RestoredState later = Copies.Load(Copies.Save(tally.Applier), 1, tally.Applier.Type) with { Slot = tally.Applier.Applied + 2 };
-        using var tracker = new ChangeTracker(tally.Applier);
+        RestoredState later = Copies.Load(Copies.Save(tally.AppliedRing), 1, tally.AppliedRing.Type) with { Slot = tally.AppliedRing.Applied + 2 };
+        using var tracker = new ChangeTracker(tally.AppliedRing);
         using ChangeSetWriter writer = tracker.Cut();
         tally.Apply(LogEntry.RaiseLevel(7));
         Assert.False(tracker.IsBroken);
@@ -231,7 +231,7 @@ public sealed class ChangeSetTests
             "level" => () => tally.Apply(LogEntry.RaiseLevel(8)),
             "revision" => tally.NameRevision,
             "restore" => () => tally.Apply(LogEntry.Restore(new RestoreStep(BackupAction.Close, 1, 0, default).Encode())),
-            _ => () => tally.Applier.Restore(later),
+            _ => () => tally.AppliedRing.Restore(later),
         };
         happen();
 
@@ -243,10 +243,10 @@ public sealed class ChangeSetTests
     [Fact]
     public void Tracker_IsAloneOnItsTables_AndLeavesNothingBehind()
     {
-        var tracker = new ChangeTracker(_tally.Applier);
+        var tracker = new ChangeTracker(_tally.AppliedRing);
         _tally.Add("a");
         ChangeSetWriter writer = tracker.Cut();
-        Assert.Throws<InvariantViolatedException>(() => new ChangeTracker(_tally.Applier));
+        Assert.Throws<InvariantViolatedException>(() => new ChangeTracker(_tally.AppliedRing));
         Assert.Throws<InvariantViolatedException>(tracker.Cut);
 
         writer.Dispose();
@@ -261,8 +261,8 @@ public sealed class ChangeSetTests
     public void Set_HasOnlyWhatHasChanged_AndItsEstimateIsClose()
     {
         AddToKeys(2_000);
-        Copies.Save(_tally.Applier);
-        using var tracker = new ChangeTracker(_tally.Applier);
+        Copies.Save(_tally.AppliedRing);
+        using var tracker = new ChangeTracker(_tally.AppliedRing);
         int head = Copies.BytesOf(tracker.Cut()).Length;
 
         AddToKeys(200);
@@ -305,8 +305,8 @@ public sealed class ChangeSetTests
     {
         _tally.Add("gone");
         _tally.Spread("gone");
-        SnapshotContent before = Copies.Save(_tally.Applier);
-        using var tracker = new ChangeTracker(_tally.Applier);
+        SnapshotContent before = Copies.Save(_tally.AppliedRing);
+        using var tracker = new ChangeTracker(_tally.AppliedRing);
         _tally.Add("new", 5);
         _tally.Spread("new");
         _tally.Spread("new");

@@ -9,7 +9,7 @@ internal static class Copies
 {
     private const int BlockBytes = 4 << 10;
 
-    public static SnapshotContent Save(Applier applier)
+    public static SnapshotContent Save(AppliedRing applier)
     {
         var writer = new SnapshotWriter(applier, applier.Description.Group.Value, applier.Contract.Name, 0, BlockBytes);
         while (!writer.IsDone)
@@ -47,7 +47,7 @@ internal static class Copies
     }
 
     /// <summary>The state and all that is derived from it. Only a table in memory has a snapshot of its own.</summary>
-    public static string[] Describe(Applier applier)
+    public static string[] Describe(AppliedRing applier)
     {
         RecordTable table = applier.Tables;
         OutboxTable outbox = table.Outbox;

@@ -16,14 +16,14 @@ internal sealed class CopyRun
     private readonly RecordedLog _log;
     private readonly DeterministicRandom _random;
     private readonly Func<MachineType> _createTarget;
-    private readonly Applier _source;
+    private readonly AppliedRing _source;
 
     // It gives the snapshots, so that they export no key of the source.
-    private readonly Applier _twin;
+    private readonly AppliedRing _twin;
     private readonly List<RestoredState> _copies = [];
 
     // Copies that have left the sets, and apply the log themselves.
-    private readonly List<Applier> _followers = [];
+    private readonly List<AppliedRing> _followers = [];
     private ChangeTracker? _tracker;
     private (ChangeSetWriter Writer, SnapshotContent Expected, List<byte> Bytes)? _set;
     private SnapshotWriter? _sideSnapshot;
@@ -49,7 +49,7 @@ internal sealed class CopyRun
     {
         foreach (EntryBatch batch in _log.Batches)
         {
-            foreach (Applier applier in _followers.Append(_source).Append(_twin))
+            foreach (AppliedRing applier in _followers.Append(_source).Append(_twin))
             {
                 applier.Apply(batch, [], new ApplyOutputs());
             }
@@ -60,7 +60,7 @@ internal sealed class CopyRun
         Assert.All(_followers.Append(_source), one => Assert.Equal(Outcome(_twin), Outcome(one)));
         return this;
 
-        static (UInt128, UInt128) Outcome(Applier applier) => (applier.Chain.Value, StateHash.Compute(applier));
+        static (UInt128, UInt128) Outcome(AppliedRing applier) => (applier.Chain.Value, StateHash.Compute(applier));
     }
 
     private void Step(bool isLast)
@@ -117,8 +117,8 @@ internal sealed class CopyRun
         {
             _copies.Remove(copy);
             RestoredState state = Apply(set, copy);
-            Applier actual = Adopt(state);
-            Applier direct = Adopt(Copies.Load(expected, _log.Group, CreateTarget(copy.Tables.Type.Disk is not null)));
+            AppliedRing actual = Adopt(state);
+            AppliedRing direct = Adopt(Copies.Load(expected, _log.Group, CreateTarget(copy.Tables.Type.Disk is not null)));
             Assert.Equal((null, null), (direct.Tables.Revision.Refusal, actual.Tables.Revision.Refusal));
             Assert.Equal(Copies.Describe(direct), Copies.Describe(actual));
             Seen.UnionWith(Copies.KindsIn(set));
@@ -147,14 +147,14 @@ internal sealed class CopyRun
         return reader.End();
     }
 
-    private Applier Adopt(RestoredState state)
+    private AppliedRing Adopt(RestoredState state)
     {
-        Applier applier = _log.CreateApplier(state.Tables.Type);
+        AppliedRing applier = _log.CreateApplier(state.Tables.Type);
         applier.Restore(state);
         return applier;
     }
 
-    private void Follow(Applier copy)
+    private void Follow(AppliedRing copy)
     {
         foreach (EntryBatch batch in _log.Batches.Where(batch => batch.First > copy.Applied && batch.Last <= _twin.Applied))
         {

@@ -26,12 +26,12 @@ internal sealed class RecordedLog(GroupDescription description, MachineType type
 
         void Take(GroupCore replica, EntryBatch batch)
         {
-            if (replica.Applier.Type is SharedLogType)
+            if (replica.AppliedRing.Type is SharedLogType)
             {
                 return;
             }
 
-            logs.TryAdd(replica.Description.Group.Value, new RecordedLog(replica.Description, replica.Applier.Type));
+            logs.TryAdd(replica.Description.Group.Value, new RecordedLog(replica.Description, replica.AppliedRing.Type));
             logs[replica.Description.Group.Value].Add(batch);
         }
     }
@@ -52,7 +52,7 @@ internal sealed class RecordedLog(GroupDescription description, MachineType type
         return own;
     }
 
-    public Applier CreateApplier(MachineType machine) => new(description, machine, self: default, founding: Founding);
+    public AppliedRing CreateApplier(MachineType machine) => new(description, machine, self: default, founding: Founding);
 
     private void Add(EntryBatch batch)
     {

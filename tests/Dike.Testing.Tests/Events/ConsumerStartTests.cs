@@ -141,7 +141,7 @@ public sealed class ConsumerStartTests : ConsumerScript
             Start = DikeConsumerStart.Now;
             await Run.Nodes[1].StopAsync();
             await Run.Cluster.StartAsync(Run.Nodes[1]);
-            await Run.Cluster.UntilAsync("a start", () => Run.Cluster.Replicas.Any(replica => replica.Applier.Events.Slowest is not null));
+            await Run.Cluster.UntilAsync("a start", () => Run.Cluster.Replicas.Any(replica => replica.AppliedRing.Events.Slowest is not null));
 
             Assert.Matches("has not started in every partition", await RefusalAsync(Admin.PauseConsumerAsync("ear")));
         },
@@ -159,7 +159,7 @@ public sealed class ConsumerStartTests : ConsumerScript
         await FillAsync(100);
         HasDefaultStart = true;
         await Run.DeployAsync<Bell>();
-        await Run.Cluster.UntilAsync("its position", () => Run.Cluster.Replicas.Any(replica => replica.Applier.Events.Find("ear") is not null));
+        await Run.Cluster.UntilAsync("its position", () => Run.Cluster.Replicas.Any(replica => replica.AppliedRing.Events.Find("ear") is not null));
         await IdleAsync();
     }
 
@@ -176,6 +176,6 @@ public sealed class ConsumerStartTests : ConsumerScript
             await Task.WhenAll(some.Select(key => Run.RingAsync($"{key}")));
         }
 
-        await Run.Cluster.UntilAsync("the retention", () => Run.Cluster.Replicas.Any(replica => replica.Applier.Events.Retention != default));
+        await Run.Cluster.UntilAsync("the retention", () => Run.Cluster.Replicas.Any(replica => replica.AppliedRing.Events.Retention != default));
     }
 }

@@ -16,7 +16,7 @@ public sealed class ConsumerTests
         await run.RingAsync("a", 3);
         (run.Cluster.Services, run.Configure) = (_listener, (_, node) => node.StateMachines.AddConsumer<Bell, Listener>("ear"));
         await run.DeployAsync<Bell>();
-        await run.Cluster.UntilAsync("the position", () => run.Cluster.Replicas.Any(replica => replica.Applier.Events.Slowest?.Through > 0));
+        await run.Cluster.UntilAsync("the position", () => run.Cluster.Replicas.Any(replica => replica.AppliedRing.Events.Slowest?.Through > 0));
 
         run.Nodes[0].Kill();
         await run.Cluster.StartAsync(run.Nodes[0]);
@@ -41,7 +41,7 @@ public sealed class ConsumerTests
             Assert.Equal(Outcome.NotApplied, full.Outcome);
             Assert.Contains("consumer 'ear'", full.Message, StringComparison.Ordinal);
             _listener.FailsAt = _ => false;
-            await run.Cluster.UntilAsync("room", () => run.Cluster.Replicas.All(replica => replica.Applier.Events.PinnedBytes == 0));
+            await run.Cluster.UntilAsync("room", () => run.Cluster.Replicas.All(replica => replica.AppliedRing.Events.PinnedBytes == 0));
             await run.RingAsync("a");
             await HeardAsync(run, 61);
         },

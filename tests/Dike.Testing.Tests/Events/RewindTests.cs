@@ -53,14 +53,14 @@ public sealed class RewindTests : ConsumerScript
     {
         await Run.RingAsync("a", 3);
         await IdleAsync();
-        Applier applier = Run.Cluster.Replicas.Single(replica => replica.Applier.Events.IsUsed).Applier;
+        AppliedRing applier = Run.Cluster.Replicas.Single(replica => replica.AppliedRing.Events.IsUsed).AppliedRing;
         ConsumerPosition before = applier.Events.Find("ear")!;
         await Admin.PauseConsumerAsync("ear");
         await Admin.RewindConsumerAsync("ear", null);
 
         FeedCommand[] late = [new Consumed("ear", before.Through), new ConsumerProgress(before, [(before.Through, "bad")])];
 
-        Assert.All(late, entry => Assert.False(entry.Apply(new SystemContext { Applier = applier })));
+        Assert.All(late, entry => Assert.False(entry.Apply(new SystemContext { AppliedRing = applier })));
         Assert.True(await StatusAsync() is { Lag: 3, ParkedEvents: 0 });
     });
 }

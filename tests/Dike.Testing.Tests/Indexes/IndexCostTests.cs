@@ -65,7 +65,7 @@ public sealed class IndexCostTests
         await run.RollAsync(machines => machines.Add<Wallet>().Add<Invoice>(ring => ring.Partitions = 1), run.Nodes);
         await Task.WhenAll(Enumerable.Range(0, 150).Select(key => run.Client.Invoice($"{key}").SetAsync(new("acme", Stage.Open, default, null))));
         await run.Cluster.SnapshotAndRestoreAsync(run.Nodes);
-        var states = run.Nodes[0].Replicas.Single(replica => replica.Description.Ring == nameof(Invoice)).Applier.States;
+        var states = run.Nodes[0].Replicas.Single(replica => replica.Description.Ring == nameof(Invoice)).AppliedRing.States;
         await run.Client.InvoicePartitions().ByStage("acme").UnlessAsync(Stage.Paid).ToKeyPageAsync(limit);
         long imported = states.ImportedBytes;
 
@@ -145,7 +145,7 @@ public sealed class IndexCostTests
 
         async Task BuildAsync()
         {
-            run.Cluster.Replicas.ToList().ForEach(replica => replica.Applier.States.Indexes?.Discard());
+            run.Cluster.Replicas.ToList().ForEach(replica => replica.AppliedRing.States.Indexes?.Discard());
             Assert.Equal((keys, 0), (await all.ByTag("tag0").CountAsync(), await all.ByTitle("old").CountAsync()));
         }
     }

@@ -187,7 +187,7 @@ public sealed class IndexDeployTests
 
     private static IIndexedWalletPartitions.IRange<int> All(DeployScript run) => run.Client.IndexedWalletPartitions().BySpent();
 
-    private static LocalIndex? IndexOn(VirtualNode node) => ReplicaOn(node).Applier.States.Indexes![0];
+    private static LocalIndex? IndexOn(VirtualNode node) => ReplicaOn(node).AppliedRing.States.Indexes![0];
 
     private static void UseDisk(DeployScript run) =>
         run.Configure = (node, options) => options.RecordStore = new RecordStoreSetup(_ => node.Disk.OpenRecords());

@@ -103,7 +103,7 @@ public sealed class IndexLimitTests
         await run.Client.Article("a").PostAsync("first", Tags(1));
         int group = run.Cluster.Replicas.First(replica => replica.Machine == nameof(Article)).Description.Group.Value;
         await run.RollAsync(BuildOf(!leaderHasIndex), run.Nodes.First(node => node != run.Cluster.LeaderOf(group)));
-        bool isLimited = run.Cluster.LeaderOf(group)!.ReplicaOf(group)!.Applier.Contract.Indexes.Length > 0;
+        bool isLimited = run.Cluster.LeaderOf(group)!.ReplicaOf(group)!.AppliedRing.Contract.Indexes.Length > 0;
 
         Exception? error = await Record.ExceptionAsync(() => run.Client.Article("a").PostAsync("second", Tags(11)));
 
@@ -127,7 +127,7 @@ public sealed class IndexLimitTests
         await cluster.Client.Article("a").PostAsync(Title, []);
         await cluster.Client.Article("a").PostAsync(Title, Tags(5_000));
 
-        long bytes = cluster.Cluster.Replicas.Sum(replica => replica.Applier.States.Indexes?.MemoryBytes ?? 0);
+        long bytes = cluster.Cluster.Replicas.Sum(replica => replica.AppliedRing.States.Indexes?.MemoryBytes ?? 0);
 
         Assert.InRange(bytes, 2 * 5_000 * 20, 2 * 5_000 * 60);
     }
@@ -161,7 +161,7 @@ public sealed class IndexLimitTests
         await cluster.Client.Article("first").PostAsync(Title, Tags(3));
 
         // Each article takes 2 MiB of this heap, so all of them do not fit.
-        Applier applier = cluster.Cluster.Replicas.Single(replica => replica.Machine == nameof(Article)).Applier;
+        AppliedRing applier = cluster.Cluster.Replicas.Single(replica => replica.Machine == nameof(Article)).AppliedRing;
         applier.Log.BeforeEntry += _ => heap.LiveMiB = 69 + (2 * applier.States.Count);
         string[] tags = [.. Enumerable.Repeat("tag", 15_000)];
         Task[] burst = [.. Enumerable.Range(0, 20).Select(key => cluster.Client.Article($"{key}").PostAsync("", tags))];

@@ -58,7 +58,7 @@ public sealed class IndexRolloutTests
         }
 
         Assert.Empty((await run.Client.Admin.Cluster.CheckAsync("Wallet"))[0].IndexProblems);
-        await run.Cluster.UntilAsync("the old indexes to go", () => run.Nodes.Select(node => ReplicaOn(node).Applier)
+        await run.Cluster.UntilAsync("the old indexes to go", () => run.Nodes.Select(node => ReplicaOn(node).AppliedRing)
             .All(applier => (applier.States.Indexes?.Open.Count() ?? 0) == applier.Contract.Indexes.Length));
     });
 

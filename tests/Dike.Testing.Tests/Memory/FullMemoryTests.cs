@@ -106,7 +106,7 @@ public sealed class FullMemoryTests : IAsyncDisposable
         await Task.WhenAll(Enumerable.Range(0, 12).Select(key => Assert.ThrowsAnyAsync<DikeException>(() => Client.TransactAsync(
             tx => (tx.Page($"a{key}").Append("b"), tx.Page($"b{key}").Append("b")), new DikeCallOptions { IdempotencyKey = $"{key}" }))));
 
-        Assert.Equal(0, _cluster.Cluster.Replicas.Sum(replica => replica.Applier.Sessions.Idempotency.Count));
+        Assert.Equal(0, _cluster.Cluster.Replicas.Sum(replica => replica.AppliedRing.Sessions.Idempotency.Count));
     }
 
     [SlowFact]

@@ -12,7 +12,7 @@ public sealed class FullSessionsTests : IAsyncDisposable
 
     private IDikeClient Client => _cluster.Client;
 
-    private long SessionBytes => _cluster.Cluster.Replicas.Max(replica => replica.Applier.Sessions.Bytes);
+    private long SessionBytes => _cluster.Cluster.Replicas.Max(replica => replica.AppliedRing.Sessions.Bytes);
 
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 

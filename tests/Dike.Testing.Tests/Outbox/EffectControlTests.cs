@@ -297,7 +297,7 @@ public sealed class EffectControlTests
     {
         if (fault == "kill")
         {
-            VirtualNode leader = run.Nodes.Single(node => node.Replicas.Any(one => one.IsLeader && one.Applier.Outbox.HasWork));
+            VirtualNode leader = run.Nodes.Single(node => node.Replicas.Any(one => one.IsLeader && one.AppliedRing.Outbox.HasWork));
             await run.StartAsync(Exporters, leader);
         }
         else if (fault == "snapshot")

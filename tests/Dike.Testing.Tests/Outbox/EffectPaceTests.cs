@@ -90,7 +90,7 @@ public sealed class EffectPaceTests
         office.Serve = Down;
         await office.PostAsync(Postage.Expiring);
         await run.WaitAsync(2);
-        Virtual.VirtualNode leader = run.Nodes.Single(node => node.Replicas.Any(one => one.IsLeader && one.Applier.Outbox.HasWork));
+        Virtual.VirtualNode leader = run.Nodes.Single(node => node.Replicas.Any(one => one.IsLeader && one.AppliedRing.Outbox.HasWork));
         Virtual.VirtualNode[] down = outage == "kill" ? run.Nodes : outage == "quorum" ? [.. run.Nodes.Except([leader])] : [];
 
         Array.ForEach(down, node => node.Kill());

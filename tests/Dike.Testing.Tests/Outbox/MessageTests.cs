@@ -73,7 +73,7 @@ public sealed class MessageTests
         await run.WaitAsync(10);
 
         await UntilErrorAsync(run, "ring 'Safe' is full");
-        Assert.Equal(12, run.Cluster.Replicas.Sum(replica => replica.Applier.Outbox.Count));
+        Assert.Equal(12, run.Cluster.Replicas.Sum(replica => replica.AppliedRing.Outbox.Count));
     });
 
     [Fact]
@@ -112,7 +112,7 @@ public sealed class MessageTests
 
         Assert.Contains("may leave 10,000 messages", many.Message, StringComparison.Ordinal);
         Assert.Equal("invalid-key", empty.RejectionCode);
-        Assert.DoesNotContain(run.Cluster.Replicas, replica => replica.Applier.Outbox.Head.IsUsed);
+        Assert.DoesNotContain(run.Cluster.Replicas, replica => replica.AppliedRing.Outbox.Head.IsUsed);
     });
 
     [Fact]
@@ -127,8 +127,8 @@ public sealed class MessageTests
         await run.WaitAsync(2);
         await UntilErrorAsync(run, "it has no command Knock");
         Assert.Equal("coins 1;", await ContentAsync(run, "later"));
-        var till = run.Cluster.Replicas.Single(replica => replica.Applier.Outbox.Count > 0);
-        Assert.Matches("^It waits for an earlier message, Knock", till.Outbox.Describe(till.Applier.Outbox.Messages.All.Last()).Error);
+        var till = run.Cluster.Replicas.Single(replica => replica.AppliedRing.Outbox.Count > 0);
+        Assert.Matches("^It waits for an earlier message, Knock", till.Outbox.Describe(till.AppliedRing.Outbox.Messages.All.Last()).Error);
 
         await DeployAsync(run, machines => machines.Add<Safe>());
         await DrainAsync(run);
@@ -181,7 +181,7 @@ public sealed class MessageTests
         run.Client.Safe(key, new() { Ring = ring }).ContentAsync();
 
     private static Task DrainAsync(DeployScript run) =>
-        run.Cluster.UntilAsync("empty outboxes", () => run.Cluster.Replicas.All(replica => replica.Applier.Outbox.Count == 0));
+        run.Cluster.UntilAsync("empty outboxes", () => run.Cluster.Replicas.All(replica => replica.AppliedRing.Outbox.Count == 0));
 
     private static Task UntilErrorAsync(DeployScript run, string words) => run.Cluster.UntilAsync(
         words, () => run.Cluster.Replicas.Any(replica => replica.Outbox.Error?.Contains(words, StringComparison.Ordinal) == true));

@@ -121,7 +121,7 @@ public sealed class StopEffectTests
     {
         office.Serve = Hang;
         await run.Client.Courier("key").HaltAsync(await StartAsync(run, office), interrupts: false);
-        VirtualNode leader = run.Nodes.Single(node => node.Replicas.Any(one => one.IsLeader && one.Applier.Outbox.HasWork));
+        VirtualNode leader = run.Nodes.Single(node => node.Replicas.Any(one => one.IsLeader && one.AppliedRing.Outbox.HasWork));
 
         await (fault switch
         {

@@ -57,7 +57,7 @@ public sealed class SkipRetryTests
         await calls;
         await AssertServesAsync(cluster, client);
         GroupCore replica = cluster.Nodes[0].ReplicaOf(2)!;
-        Assert.InRange(replica.Applier.Skipped.Through(replica.Applied).Count, 2, int.MaxValue);
+        Assert.InRange(replica.AppliedRing.Skipped.Through(replica.Applied).Count, 2, int.MaxValue);
     });
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class SkipRetryTests
         await CrashAndSkipAsync(cluster, client, group: 2);
 
         await AssertServesAsync(cluster, client);
-        Assert.Equal(isTimer ? 0 : 1, cluster.Nodes[0].ReplicaOf(2)!.Applier.Outbox.DeadLetters.Count);
+        Assert.Equal(isTimer ? 0 : 1, cluster.Nodes[0].ReplicaOf(2)!.AppliedRing.Outbox.DeadLetters.Count);
     });
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class SkipRetryTests
         int group = table.Rings.Single(ring => ring.Name == "hosted").Partitions[0].Group;
         IMine mine = client.Mine("a", new() { Ring = "hosted", MaxWait = TimeSpan.FromMinutes(5) });
         await mine.StepAsync(false);
-        Assert.NotNull(cluster.Nodes[0].ReplicaOf(group)!.Applier.Ring);
+        Assert.NotNull(cluster.Nodes[0].ReplicaOf(group)!.AppliedRing.Ring);
         Task<DikeException> call = RetryAsync(() => mine.StepAsync(true));
 
         await CrashAndSkipAsync(cluster, client, group);

@@ -77,8 +77,8 @@ internal sealed class Bank(VirtualCluster cluster, ClientShell shell, IDikeClien
     }
 
     /// <summary>A ring's state on each node that runs.</summary>
-    public IEnumerable<Applier> Rings(string ring) =>
-        cluster.Replicas.Select(replica => replica.Applier.Rings.OfRing(ring)).OfType<Applier>().Distinct();
+    public IEnumerable<AppliedRing> Rings(string ring) =>
+        cluster.Replicas.Select(replica => replica.AppliedRing.Rings.OfRing(ring)).OfType<AppliedRing>().Distinct();
 
     public Task<string> RunAsync(params string[] script) => dike.Teller("t").RunAsync(script);
 

@@ -288,7 +288,7 @@ public sealed class ProcedureTests
 
             GroupCore stuck = bank.Cluster.Replicas.First(replica => replica.QuarantineReason is not null);
             Assert.Contains("Teller.Run on key 't'", stuck.QuarantineReason, StringComparison.Ordinal);
-            await bank.Dike.Admin.SkipAsync(stuck.Applier.Description.Group.Value, stuck.Applied.Value + 1);
+            await bank.Dike.Admin.SkipAsync(stuck.AppliedRing.Description.Group.Value, stuck.Applied.Value + 1);
 
             Assert.Equal("skipped", (await Assert.ThrowsAsync<CommandRejectedException>(() => call)).RejectionCode);
             Assert.Equal("11", await bank.RunAsync("add a 1"));

@@ -18,7 +18,7 @@ public sealed class SharedLogFormatTests
     private static readonly HostedRing TallyRing = new(3, nameof(Tally), nameof(Tally), StateScope.Key);
     private static readonly BatchHeader Header = new(1, TimeSpan.TicksPerDay, 42, TimeSpan.TicksPerHour, 100_000) { Secret = new IdSecret(7) };
 
-    private readonly Applier _log = CreateLog();
+    private readonly AppliedRing _log = CreateLog();
     private ulong _sequence;
 
     [Fact]
@@ -137,7 +137,7 @@ public sealed class SharedLogFormatTests
         _ => null,
     });
 
-    private static Applier CreateLog()
+    private static AppliedRing CreateLog()
     {
         SharedLogType type = CreateType();
         return new RecordedLog(new GroupDescription(new GroupId(LogGroup), SharedLogType.WireName, 0, [], ReplicaId.None), type).CreateApplier(type);
@@ -157,7 +157,7 @@ public sealed class SharedLogFormatTests
 
     private void AssertIsHere(RestoredState state)
     {
-        Applier copy = CreateLog();
+        AppliedRing copy = CreateLog();
         copy.Restore(state);
 
         Assert.Equal([CellarRing, TallyRing], copy.Rings.Hosted.Select(ring => ring.Ring));

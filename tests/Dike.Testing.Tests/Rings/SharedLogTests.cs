@@ -138,7 +138,7 @@ public sealed class SharedLogTests
     }
 
     private static IEnumerable<string> HostedOn(VirtualNode node) =>
-        node.Shard!.Groups.SharedLogs.Single().Core.Applier.Rings.Hosted.Select(ring => ring.Description.Ring);
+        node.Shard!.Groups.SharedLogs.Single().Core.AppliedRing.Rings.Hosted.Select(ring => ring.Description.Ring);
 
     private static Task<DikeTestCluster> StartAsync(Action<DikeNodeOptions>? configure = null) =>
         DikeTestCluster.StartAsync(RingClusters.Options(node =>

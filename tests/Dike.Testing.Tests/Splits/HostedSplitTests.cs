@@ -27,7 +27,7 @@ public sealed class HostedSplitTests : HostedCluster
         await UnderLoadAsync(LeaveAsync(partitions));
 
         await SettleAsync();
-        Assert.All(Cluster.Cluster.Nodes, node => Assert.Null(node.Shard!.Groups.SharedLogs.Single().Core.Applier.Rings.OfRing(nameof(Stall))));
+        Assert.All(Cluster.Cluster.Nodes, node => Assert.Null(node.Shard!.Groups.SharedLogs.Single().Core.AppliedRing.Rings.OfRing(nameof(Stall))));
         await CrashAsync();
         Assert.Equal(first, await AddToAllAsync(1, Once));
         Assert.True((await OnAllAsync(key => Client.Stall(key).StampAsync())).Min() > indexes.Max());
@@ -117,5 +117,5 @@ public sealed class HostedSplitTests : HostedCluster
 
     private static void Whole(StateMachineOptions ring) => ring.Partitions = 1;
 
-    private static bool IsSealed(DeployScript run) => run.Cluster.Replicas.Any(replica => replica.Applier.Tables.Seal is not null);
+    private static bool IsSealed(DeployScript run) => run.Cluster.Replicas.Any(replica => replica.AppliedRing.Tables.Seal is not null);
 }

@@ -77,7 +77,7 @@ public sealed class PartitionCopyTests
         var store = new MemorySnapshotStore();
         _parent.Add("a");
         PartitionCopy copy = Begin(store).Copy;
-        using var tracker = new ChangeTracker(_parent.Applier);
+        using var tracker = new ChangeTracker(_parent.AppliedRing);
         Seal();
 
         copy.Cancel();
@@ -102,7 +102,7 @@ public sealed class PartitionCopyTests
 
     private static string[] Describe(GroupId child, RestoredState state)
     {
-        var applier = new Applier(new GroupDescription(child, "Tally", 0, [], ReplicaId.None), state.Tables.Type, self: default);
+        var applier = new AppliedRing(new GroupDescription(child, "Tally", 0, [], ReplicaId.None), state.Tables.Type, self: default);
         applier.Restore(state);
         while (state.Tables.States.Indexes!.BuildSlice())
         {
@@ -116,7 +116,7 @@ public sealed class PartitionCopyTests
         _parent.NameRevision();
         Array.ForEach(["a", "b", "c", "d"], key => _parent.Add(key));
         (PartitionCopy copy, SnapshotAnswer? answer) = Begin(store);
-        using var tracker = new ChangeTracker(_parent.Applier);
+        using var tracker = new ChangeTracker(_parent.AppliedRing);
         Array.ForEach(["a", "e", "f"], key => _parent.Add(key));
         _parent.Leave("b");
         GiveSet();
@@ -139,11 +139,11 @@ public sealed class PartitionCopyTests
         }
     }
 
-    private void Seal() => _parent.Apply(LogEntry.OfLeader(new SealGroup(Plan.Split, _parent.Applier.Applied.Value, Index: 1000), default));
+    private void Seal() => _parent.Apply(LogEntry.OfLeader(new SealGroup(Plan.Split, _parent.AppliedRing.Applied.Value, Index: 1000), default));
 
     private (PartitionCopy Copy, SnapshotAnswer? Answer) Begin(MemorySnapshotStore store)
     {
-        SnapshotContent snapshot = Copies.Save(_parent.Applier);
+        SnapshotContent snapshot = Copies.Save(_parent.AppliedRing);
         using (ISnapshotDraft draft = store.Begin(new GroupId(Plan.Parent), snapshot.BlockBytes))
         {
             byte[] block = new byte[snapshot.BlockBytes];

@@ -114,7 +114,7 @@ public sealed class SplitChangeTests : SplitCluster
     {
         Outside.Hold!.SetResult();
         await split;
-        await Cluster.Cluster.UntilAsync("the parent's deletion", () => Stalls.All(replica => replica.Applier.Tables.Lineage is not null));
+        await Cluster.Cluster.UntilAsync("the parent's deletion", () => Stalls.All(replica => replica.AppliedRing.Tables.Lineage is not null));
     }
 
     private async Task AssertChangedAsync(int[] answers)

@@ -21,7 +21,7 @@ public sealed class SplitMemoryTests : SplitCluster
     public async Task Forecast_CountsWhatEveryChildGets(string kind)
     {
         await StartAsync(new FakeHeap());
-        Applier applier = Cluster.Cluster.Replicas.Single(replica => replica.Applier.Description.Ring == nameof(Stall)).Applier;
+        AppliedRing applier = Cluster.Cluster.Replicas.Single(replica => replica.AppliedRing.Description.Ring == nameof(Stall)).AppliedRing;
         RecordTable table = applier.Tables;
         foreach ((int number, ulong tag) in Tags.Index())
         {

@@ -189,7 +189,7 @@ public sealed class SplitWorkTests : SplitCluster
             Task split = run.Client.Admin.Cluster.SplitRingAsync(nameof(Stall), 4);
             while (!split.IsCompleted)
             {
-                hasMetTheSeal |= run.Cluster.Replicas.Any(replica => replica.Applier.Tables.Seal is not null);
+                hasMetTheSeal |= run.Cluster.Replicas.Any(replica => replica.AppliedRing.Tables.Seal is not null);
                 calls.Add(OnAllAsync(key => run.Client.Stall(key).AddAsync(1)));
                 calls.Add(run.Client.TransactAsync(all => Array.ForEach(Keys, key => all.Stall(key).Add(1))));
                 await run.WaitAsync(0.01);

@@ -233,7 +233,7 @@ public sealed class DeclaredUniqueTests
         Assert.Equal(("3", 4), await dike.Member("bob").ReadAsync());
         Assert.Equal("cy", await dike.MemberPartitions().OwnerOfEmailAsync("later"));
         Assert.Equal((null, 0), await dike.Member("dee").ReadAsync());
-        Assert.Equal(2, cluster.Cluster.Replicas.Where(one => one.IsLeader).Sum(one => one.Applier.Outbox.DeadLetters.Count));
+        Assert.Equal(2, cluster.Cluster.Replicas.Where(one => one.IsLeader).Sum(one => one.AppliedRing.Outbox.DeadLetters.Count));
         await dike.Enrolment("1").StartEnrolAsync("eve", "eve@b");
         Assert.Equal("changes 1", await dike.Enrolment("1").WaitForEnrolAsync());
         await dike.Enrolment("2").StartEnrolAsync("fay", "eve@b");
@@ -293,8 +293,8 @@ public sealed class DeclaredUniqueTests
         Assert.Equal("", (await dike.Member("bob").ReadAsync()).Email);
         Assert.Equal(1, await RegistrySize.OfAsync(dike));
         Assert.All(
-            cluster.Cluster.Replicas.Where(replica => replica.Applier.Description.Ring == UniqueContract.Name),
-            replica => Assert.InRange(replica.Applier.States.StoredBytes, 0, 50_000));
+            cluster.Cluster.Replicas.Where(replica => replica.AppliedRing.Description.Ring == UniqueContract.Name),
+            replica => Assert.InRange(replica.AppliedRing.States.StoredBytes, 0, 50_000));
     }
 
     [Fact]

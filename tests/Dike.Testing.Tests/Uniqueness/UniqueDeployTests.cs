@@ -62,7 +62,7 @@ public sealed class UniqueDeployTests
         await run.RollAsync(Build<CountedBadge>, run.Nodes[0]);
 
         // These replicas wait for the switch, so they cannot have claimed anything again.
-        Assert.Contains(run.Nodes[0].Replicas, one => one.Applier.Tables is { Revision.Migrates: true, ClaimedRules.Count: 1 });
+        Assert.Contains(run.Nodes[0].Replicas, one => one.AppliedRing.Tables is { Revision.Migrates: true, ClaimedRules.Count: 1 });
         await run.RollAsync(Build<CountedBadge>, run.Nodes[1..]);
         await Assert.ThrowsAsync<CommandRejectedException>(() => run.Client.Badge("bob").SetAsync("first"));
         await run.Cluster.VerifyReplicasAsync();

@@ -13,7 +13,7 @@ public sealed class RunCacheTests : IAsyncLifetime
 
     private DikeTestCluster _cluster = null!;
 
-    private RunCache[] Caches => [.. _cluster.Cluster.Nodes.Select(node => node.ReplicaOf(1)!.Applier.States.Live.Runs!)];
+    private RunCache[] Caches => [.. _cluster.Cluster.Nodes.Select(node => node.ReplicaOf(1)!.AppliedRing.States.Live.Runs!)];
 
     public async ValueTask InitializeAsync()
     {

@@ -69,7 +69,7 @@ internal static class CallCheck
     }
 
     /// <summary>Why a command or query that <see cref="Mismatch"/> has passed is not for this partition, or null.</summary>
-    public static string? ForeignKey(Call call, Applier applier)
+    public static string? ForeignKey(Call call, AppliedRing applier)
     {
         GroupDescription group = applier.Description;
 

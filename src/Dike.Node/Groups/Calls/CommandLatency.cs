@@ -8,7 +8,7 @@ namespace Dike.Node.Groups;
 /// Times clients' commands and transactions from their arrival until their handlers have run. A wait for a lock counts. A wait for a deferred
 /// reply does not, because the application chooses its length.
 /// </summary>
-internal sealed class CommandLatency(Applier applier)
+internal sealed class CommandLatency(AppliedRing applier)
 {
     private readonly Dictionary<CommandId, (uint Method, long ArrivedAt)> _waiting = [];
 

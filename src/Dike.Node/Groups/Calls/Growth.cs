@@ -13,7 +13,7 @@ internal static class Growth
     /// <summary>A guess, because the end depends on deletes or an operator.</summary>
     private const long RetryTicks = 5 * TimeSpan.TicksPerSecond;
 
-    public static bool IsLikely(Call call, SystemCommand? system, Applier applier, MemoryPressure pressure)
+    public static bool IsLikely(Call call, SystemCommand? system, AppliedRing applier, MemoryPressure pressure)
     {
         bool isCritical = pressure == MemoryPressure.Critical;
         if (isCritical && call.Extras is { IsClaim: true })

@@ -21,7 +21,7 @@ internal ref struct IncomingCall
 
     public required Moment Now { get; init; }
 
-    public required Applier Applier { get; init; }
+    public required AppliedRing AppliedRing { get; init; }
 
     public required GroupOptions Options { get; init; }
 
@@ -32,11 +32,11 @@ internal ref struct IncomingCall
 
     public readonly long DeadlineMs => Now.MonotonicMs + Call.TimeoutMs;
 
-    public readonly long LogTime => Math.Max(Now.UtcTicks, Applier.LogTime);
+    public readonly long LogTime => Math.Max(Now.UtcTicks, AppliedRing.LogTime);
 
     /// <summary>Whether it would run nothing at that time and get its first result, so that no lack of room may refuse it.</summary>
-    public readonly bool IsRepeatAt(long time) => Applier.Transactions.HasVoted(Call)
-        || (Stamp is { } stamp && Applier.Sessions.Idempotency.Find(stamp.Id)?.Expires > time);
+    public readonly bool IsRepeatAt(long time) => AppliedRing.Transactions.HasVoted(Call)
+        || (Stamp is { } stamp && AppliedRing.Sessions.Idempotency.Find(stamp.Id)?.Expires > time);
 
     /// <summary>Changes what will be logged.</summary>
     public void Replace(SystemCommand command)

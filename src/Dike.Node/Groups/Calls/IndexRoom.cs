@@ -24,7 +24,7 @@ internal static class IndexRoom
     /// <param name="pendingBytes">The arguments of the group's commands that are not applied yet.</param>
     public static CallResult? Refuse(in IncomingCall call, long pendingBytes)
     {
-        MachineType type = call.Applier.Type;
+        MachineType type = call.AppliedRing.Type;
         if (type.IndexedCollections.Length == 0 || type.Headroom is not { } headroom)
         {
             return null;
@@ -32,7 +32,7 @@ internal static class IndexRoom
 
         long arguments = call.Call.Arguments.Length;
         long own = Math.Min(arguments * BytesPerArgumentByte, arguments + (IndexLimit.MostItems * BytesPerEntry));
-        long others = pendingBytes * BytesPerArgumentByte * Math.Min(call.Applier.Description.Partitions, MostGroups);
+        long others = pendingBytes * BytesPerArgumentByte * Math.Min(call.AppliedRing.Description.Partitions, MostGroups);
         long forecast = (own + others) * type.IndexedCollections.Length;
         if (forecast < LeastBytes || forecast <= headroom() || !CallCheck.CommandsOf(call.Call, call.Command).Any())
         {

@@ -8,7 +8,7 @@ namespace Dike.Node.Groups;
 /// Answers the callers that wait on this node, each once: when their command is applied, when a delegate has computed its value, or when a
 /// later command gives its deferred reply.
 /// </summary>
-internal sealed class Responder(PendingCommands commands, Applier applier, Leadership leadership)
+internal sealed class Responder(PendingCommands commands, AppliedRing applier, Leadership leadership)
 {
     private readonly RunningReplies _replies = new();
     private readonly DeferredWaits _waits = new();

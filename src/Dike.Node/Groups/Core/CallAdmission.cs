@@ -25,7 +25,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
 
         static (group, ref call) => group.RedirectToLeader(call),
         static (_, ref call) => call.Call.TimeoutMs <= 0 ? Answer.Expired(call.Ticket) : null,
-        static (_, ref call) => call.Applier.IsClosed ? call.RetryLater(call.Applier.ClosedReason) : null,
+        static (_, ref call) => call.AppliedRing.IsClosed ? call.RetryLater(call.AppliedRing.ClosedReason) : null,
         static (group, ref call) => group.Split.Refuse(call),
         static (group, ref call) => group.Deploy.IsPaused ? call.RetryLater("the group is handing its state over to another build") : null,
 
@@ -117,7 +117,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
             return null;
         }
 
-        IdempotencyTable table = call.Applier.Sessions.Idempotency;
+        IdempotencyTable table = call.AppliedRing.Sessions.Idempotency;
         if (table.Find(stamp.Id) is { } first && first.Expires > call.LogTime)
         {
             bool waits = first.Result.IsDeferred && CommandPrint.MayRepeat(LogEntry.Command(call.Call, default), first.Result);
@@ -144,8 +144,8 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         }
 
         call.Node?.Describe(ref call);
-        string? reason = DeliveryIntake.Unwrap(ref call) ?? CallCheck.Mismatch(call.Call, call.Applier.Contract, call.Options, call.Command)
-            ?? CallCheck.ForeignKey(call.Call, call.Applier);
+        string? reason = DeliveryIntake.Unwrap(ref call) ?? CallCheck.Mismatch(call.Call, call.AppliedRing.Contract, call.Options, call.Command)
+            ?? CallCheck.ForeignKey(call.Call, call.AppliedRing);
         if (reason is null)
         {
             return null;
@@ -172,7 +172,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
     private CallResult? AnswerFromSession(in IncomingCall incoming)
     {
         Call call = incoming.Call;
-        Session? session = Deploy.HasFinalResults ? incoming.Applier.Sessions.Find(call.CommandId) : null;
+        Session? session = Deploy.HasFinalResults ? incoming.AppliedRing.Sessions.Find(call.CommandId) : null;
         if (call.CommandId.Sequence <= call.AnsweredUpTo || session?.IsAnswered(call.CommandId.Sequence) == true)
         {
             return Answer.Of(incoming.Ticket, Admission.AlreadyAnswered);
@@ -197,12 +197,12 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
 
     private CallResult? LookUp(in IncomingCall call)
     {
-        if (!leadership.HasCaughtUp(call.Applier.Applied))
+        if (!leadership.HasCaughtUp(call.AppliedRing.Applied))
         {
             return call.RetryLater("it is still applying its log");
         }
 
-        if (call.Applier.Sessions.Idempotency.Find(call.Stamp!.Id)?.Result is not { } first
+        if (call.AppliedRing.Sessions.Idempotency.Find(call.Stamp!.Id)?.Result is not { } first
             || !CommandPrint.MayRepeat(LogEntry.Command(call.Call, default), first))
         {
             return Answer.Unclaimed(call.Ticket);
@@ -225,12 +225,12 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
     private CallResult? ScopeToOwner(ref IncomingCall call, UInt128 owner)
     {
         // After that, each earlier attempt is either in the table or pending here.
-        if (!leadership.HasAppliedInherited(call.Applier.Applied))
+        if (!leadership.HasAppliedInherited(call.AppliedRing.Applied))
         {
             return call.RetryLater("it is still applying its log");
         }
 
-        IdempotencyTable table = call.Applier.Sessions.Idempotency;
+        IdempotencyTable table = call.AppliedRing.Sessions.Idempotency;
         IdempotencyStamp shared = call.Stamp!;
         IdempotencyStamp own = shared.OwnedBy(owner);
         bool repeatsShared = commands.HasRepeat(call.Call, shared.Id) || (table.Find(shared.Id) is { } first && first.Expires > call.LogTime
@@ -273,7 +273,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
     private string? FindLimit(in IncomingCall call)
     {
         int most = call.Options.MaxOpenResults;
-        if (!call.Call.IsQuery && call.Applier.Sessions.Find(call.Call.CommandId) is { } session && session.Open.Length >= most)
+        if (!call.Call.IsQuery && call.AppliedRing.Sessions.Find(call.Call.CommandId) is { } session && session.Open.Length >= most)
         {
             return $"The session has {session.Open.Length} results whose arrival was not acknowledged; the limit is {most}.";
         }
@@ -292,7 +292,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
 
         (string operation, CommandId origin) = incoming.Command switch
         {
-            null => (incoming.Applier.Contract.Find(call.Method)!.Name, call.CommandId),
+            null => (incoming.AppliedRing.Contract.Find(call.Method)!.Name, call.CommandId),
             _ when call.Extras is { IsClaim: true } => ("ReserveKey", call.CommandId),
             PreparePart part => ("Prepare", part.CommandId),
             _ => (TransactionPart.Command.Name, call.CommandId),

@@ -40,7 +40,7 @@ internal sealed class GroupCore
     {
         var replica = new Replica(description.Here, description.CoreMembers, recovered, options.Paxos, 1 + (long)holder.Boot);
         var schedule = new SnapshotSchedule(options.SnapshotEverySlots, options.SnapshotEveryBytes);
-        var applier = new Applier(description, machine, holder, options.CheckpointEverySlots, schedule, LogConfiguration.Founding(replica), notes);
+        var applier = new AppliedRing(description, machine, holder, options.CheckpointEverySlots, schedule, LogConfiguration.Founding(replica), notes);
         Invariant.Require(state?.Slot == recovered.Snapshot?.Slot, $"a state of slot {state?.Slot} for a log behind {recovered.Snapshot}");
         SnapshotRecovery.Restore(applier, state);
         applier.InheritedThrough = long.MaxValue;
@@ -55,7 +55,7 @@ internal sealed class GroupCore
         _ring = ring;
     }
 
-    public GroupDescription Description => Applier.Description;
+    public GroupDescription Description => AppliedRing.Description;
 
     /// <summary>Who belongs to the group.</summary>
     public GroupMembers Members => _log.Members;
@@ -97,7 +97,7 @@ internal sealed class GroupCore
     public bool IsLeader => _log.Leadership.IsLeader;
 
     /// <summary>The wire name of its machine.</summary>
-    public string Machine => Applier.Contract.Name;
+    public string Machine => AppliedRing.Contract.Name;
 
     /// <summary>Whether a tick would change nothing: a node with thousands of groups at rest steps none of them.</summary>
     public bool IsQuiet => _log.IsQuiet;
@@ -106,14 +106,14 @@ internal sealed class GroupCore
     public bool IsPassiveFollower => _log.IsPassiveFollower;
 
     /// <summary>Whether a transaction is prepared here, or a command waits for a lock.</summary>
-    public bool HasOpenTransactions => !Applier.Transactions.IsIdle;
+    public bool HasOpenTransactions => !AppliedRing.Transactions.IsIdle;
 
     /// <inheritdoc cref="LeaderJob.IsDue"/>
     public bool HasDueTimer(Moment now)
     {
         foreach (RingCore ring in _log.Rings)
         {
-            if (!ring.Applier.IsAway && (ring.Proposer.HasDueWork(now) || ring.Reader.Watches.DueMs <= now.MonotonicMs))
+            if (!ring.AppliedRing.IsAway && (ring.Proposer.HasDueWork(now) || ring.Reader.Watches.DueMs <= now.MonotonicMs))
             {
                 return true;
             }
@@ -153,7 +153,7 @@ internal sealed class GroupCore
     public bool HasSettled => IsLeader && _log.Replica.IsQuiet && !Members.Keeper.IsBusy && _log.Loop.IsCurrent;
 
     /// <summary>Whether the applied state holds all that was decided before this process started: whoever finds something missing in it may say so.</summary>
-    public bool HasCaughtUp => _log.Leadership.HasCaughtUp(Applier.Applied);
+    public bool HasCaughtUp => _log.Leadership.HasCaughtUp(AppliedRing.Applied);
 
     /// <inheritdoc cref="Leadership.HasQuorum"/>
     public bool HasQuorum => _log.Leadership.HasQuorum;
@@ -198,25 +198,25 @@ internal sealed class GroupCore
     public Slot Last => _log.Replica.Last;
 
     /// <summary>The applied state, for backups and listings on the shard's thread. They change nothing that is replicated.</summary>
-    public Applier Applier => _ring.Applier;
+    public AppliedRing AppliedRing => _ring.AppliedRing;
 
     /// <summary>The last applied slot.</summary>
-    public Slot Applied => Applier.Applied;
+    public Slot Applied => AppliedRing.Applied;
 
     /// <summary>The greatest log time that was applied, in ticks of UTC; 0 if there is none yet.</summary>
-    public long LogTime => Applier.LogTime;
+    public long LogTime => AppliedRing.LogTime;
 
     /// <summary>The time of the last commands that the log had at the start, when they were not applied yet; 0 if it had none.</summary>
     public long RecoveredLogTime => _log.RecoveredLogTime;
 
     /// <summary>What whoever looks on from outside sees besides, between turns.</summary>
     public GroupView View => new(
-        Applier.Chain.Value, _log.SteppedAtMs, _log.Replica.HoldsLease, _ring.Commands.Count, _ring.Reader.Waiting, _ring.Responder.Waiting,
-        Applier.Sessions.Count, Decided.Value - (Snapshot?.Slot.Value ?? 0), _ring.Commands.Bytes, _log.Snapshots.BlocksInMemory,
+        AppliedRing.Chain.Value, _log.SteppedAtMs, _log.Replica.HoldsLease, _ring.Commands.Count, _ring.Reader.Waiting, _ring.Responder.Waiting,
+        AppliedRing.Sessions.Count, Decided.Value - (Snapshot?.Slot.Value ?? 0), _ring.Commands.Bytes, _log.Snapshots.BlocksInMemory,
         _log.Snapshots.BytesAside, _log.Replica.RareBranches);
 
     /// <summary>The machine version under which the group's next slot is applied; only to be read.</summary>
-    public ActiveVersion Version => Applier.Version;
+    public ActiveVersion Version => AppliedRing.Version;
 
     /// <summary>Why this build applies nothing any more, until another one is started, or null. The replica votes, but neither leads nor serves.</summary>
     public string? StalledReason => _log.Loop.StalledReason;
@@ -225,7 +225,7 @@ internal sealed class GroupCore
     public string? QuarantineReason => _log.Loop.QuarantineReason;
 
     /// <summary>The live machine of a key (of any key for partition-scoped machines), or null. For the node's own use on the shard's thread: the directory is read so.</summary>
-    public object? Peek(string key) => Applier.States.Find(key);
+    public object? Peek(string key) => AppliedRing.States.Find(key);
 
     /// <summary>Applies what recovery decided. Call once, first.</summary>
     /// <exception cref="GroupHaltedException">This replica was found to differ from the others before.</exception>
@@ -396,7 +396,7 @@ internal sealed class GroupCore
     /// <inheritdoc cref="GroupOrders.SeeStandstill"/>
     public Standstill SeeStandstill() => _log.Orders.SeeStandstill();
 
-    public ReplicaPosition SeePosition() => _log.Orders.SeePosition(Applier);
+    public ReplicaPosition SeePosition() => _log.Orders.SeePosition(AppliedRing);
 
     /// <summary>Carries out an order.</summary>
     /// <returns>Why that is not possible, or null: it has begun.</returns>
@@ -409,7 +409,7 @@ internal sealed class GroupCore
     }
 
     /// <summary>The result of a check that this replica has applied, or null. The last 64 are kept.</summary>
-    public StateCheckResult? FindStateCheck(ulong checkId) => Applier.Checks.Find(checkId);
+    public StateCheckResult? FindStateCheck(ulong checkId) => AppliedRing.Checks.Find(checkId);
 
     public void Synced(long writeNumber, Moment now, GroupOutputs outputs)
     {

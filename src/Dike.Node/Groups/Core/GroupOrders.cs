@@ -65,7 +65,7 @@ internal sealed class GroupOrders(Replica replica, GroupMembers members, ApplyLo
         return null;
     }
 
-    public ReplicaPosition SeePosition(Applier ring)
+    public ReplicaPosition SeePosition(AppliedRing ring)
     {
         Ballot accepted = replica.Checkpoint(0).State.Accepted;
         return new ReplicaPosition

@@ -9,7 +9,7 @@ namespace Dike.Node.Groups;
 /// Makes a shared log host the rings that the directory has given it. A ring's machine first joins the log's revision, so that only builds
 /// which have it apply what follows.
 /// </summary>
-internal sealed class HostingJob(Replica replica, Applier applier, Proposer proposer, GroupOptions options) : LeaderJob
+internal sealed class HostingJob(Replica replica, AppliedRing applier, Proposer proposer, GroupOptions options) : LeaderJob
 {
     private (ImmutableArray<AssignedRing> Assigned, int Changes, Revision? Revision) _settled;
     private Slot _proposed;
@@ -62,7 +62,7 @@ internal sealed class HostingJob(Replica replica, Applier applier, Proposer prop
 
     private IEnumerable<RingChange> FindChanges(ImmutableArray<AssignedRing> assigned)
     {
-        foreach (Applier ring in applier.Rings.Hosted.Where(ring => options.Hosting!.IsGone(ring.Ring!.Group)))
+        foreach (AppliedRing ring in applier.Rings.Hosted.Where(ring => options.Hosting!.IsGone(ring.Ring!.Group)))
         {
             yield return new RingChange(RingChangeKind.Leave, ring.Tables.Ring!);
         }

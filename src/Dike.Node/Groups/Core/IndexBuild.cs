@@ -4,7 +4,7 @@ using Dike.Node.Replicated;
 namespace Dike.Node.Groups;
 
 /// <summary>Builds a replica's indexes, one slice in each turn, so that commands run in between.</summary>
-internal sealed class IndexBuild(Applier applier, Leadership leadership, GroupDeploy deploy, GroupSnapshots snapshots)
+internal sealed class IndexBuild(AppliedRing applier, Leadership leadership, GroupDeploy deploy, GroupSnapshots snapshots)
 {
     /// <summary>After a lack of memory or disk space. Each attempt on an apply shard causes the next turn, so without a rest it would spin.</summary>
     private const int RestTurns = 4;

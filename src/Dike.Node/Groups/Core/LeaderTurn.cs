@@ -51,7 +51,7 @@ internal sealed class LeaderTurn(List<RingCore> rings, Progress progress, Leader
         progress.Absorb(now, outputs);
         foreach (RingCore ring in new AwakeRings(rings))
         {
-            if (runsTimers && !ring.Applier.IsAway && (ring == rings[0] || ring.Proposer.Allowance > 0))
+            if (runsTimers && !ring.AppliedRing.IsAway && (ring == rings[0] || ring.Proposer.Allowance > 0))
             {
                 Advance(ring, now, outputs);
             }
@@ -67,8 +67,8 @@ internal sealed class LeaderTurn(List<RingCore> rings, Progress progress, Leader
     {
         GroupOutputs own = ring.Of(outputs);
         Proposer proposer = ring.Proposer;
-        IReadOnlyList<Unproposed> left = IsHeld() || ring.Applier.IsAway
-            ? proposer.Withhold(leadership.CanServe && !ring.Applier.IsAway, now, own)
+        IReadOnlyList<Unproposed> left = IsHeld() || ring.AppliedRing.IsAway
+            ? proposer.Withhold(leadership.CanServe && !ring.AppliedRing.IsAway, now, own)
             : proposer.Propose(now, own, runsTimers && proposer.Allowance > 0);
         ring.Redirects.Unproposed(left, own);
     }

@@ -34,7 +34,7 @@ internal sealed class LogCore
     /// <param name="budget">What it shares with the other groups of its node.</param>
     /// <param name="read">Reads its entries from the store.</param>
     public LogCore(
-        Replica replica, Applier applier, Holder holder, RecoveredState recovered, GroupOptions options, GroupStart start, InFlightBudget budget,
+        Replica replica, AppliedRing applier, Holder holder, RecoveredState recovered, GroupOptions options, GroupStart start, InFlightBudget budget,
         ReadEntries? read)
     {
         _options = options;
@@ -117,7 +117,7 @@ internal sealed class LogCore
         && _rings.TrueForAll(static ring => ring.IsQuiet);
 
     /// <inheritdoc cref="GroupCore.IsPassiveFollower"/>
-    public bool IsPassiveFollower => !Leadership.IsLeader && !Snapshots.IsBusy && Leadership.HasCaughtUp(Loop.Applier.Applied) && !Deploy.IsBusy
+    public bool IsPassiveFollower => !Leadership.IsLeader && !Snapshots.IsBusy && Leadership.HasCaughtUp(Loop.AppliedRing.Applied) && !Deploy.IsBusy
         && _rings.TrueForAll(static ring => ring.WaitingCalls == 0 && !ring.Indexes.IsBusy && !ring.Split.Copy.IsBusy);
 
     /// <inheritdoc cref="GroupCore.HasWorkAtStop"/>
@@ -127,8 +127,8 @@ internal sealed class LogCore
     /// <summary>Takes calls for one more ring. They wait until the log has let it join.</summary>
     public RingCore Host(HostedRing ring, GroupOptions options)
     {
-        Applier applier = Loop.Applier.Rings.Expect(ring);
-        Invariant.Require(!_rings.Exists(known => known.Applier == applier), $"{ring} is hosted already");
+        AppliedRing applier = Loop.AppliedRing.Rings.Expect(ring);
+        Invariant.Require(!_rings.Exists(known => known.AppliedRing == applier), $"{ring} is hosted already");
         _rings.Add(new RingCore(this, MakeProposer(applier, Own.Proposer.Self, options, Own.Proposer), options, ++_lanes));
         return _rings[^1];
     }
@@ -216,7 +216,7 @@ internal sealed class LogCore
         }
 
         // A procedure may wait for the commit of a transaction in any ring.
-        bool hasProcedures = _rings.Exists(static ring => !ring.IsResting && !ring.Applier.Commands.Waits.IsEmpty);
+        bool hasProcedures = _rings.Exists(static ring => !ring.IsResting && !ring.AppliedRing.Commands.Waits.IsEmpty);
         foreach (RingCore ring in _rings)
         {
             if (ring.IsResting)
@@ -226,7 +226,7 @@ internal sealed class LogCore
                 continue;
             }
 
-            if (hasProcedures || ring.Reader.Waiting + ring.Applier.Transactions.Waiters.Count > 0 || !ring.Reader.Watches.IsEmpty)
+            if (hasProcedures || ring.Reader.Waiting + ring.AppliedRing.Transactions.Waiters.Count > 0 || !ring.Reader.Watches.IsEmpty)
             {
                 ring.Commands.EndLinger();
             }
@@ -312,16 +312,16 @@ internal sealed class LogCore
 
         if (!outputs.AppliesLater && !outputs.NeedsShard)
         {
-            long lag = Math.Max(Replica.FollowerLag, Deploy.IsWaiting ? 0 : Replica.Decided.Value - Loop.Applier.Applied.Value);
+            long lag = Math.Max(Replica.FollowerLag, Deploy.IsWaiting ? 0 : Replica.Decided.Value - Loop.AppliedRing.Applied.Value);
             foreach (RingCore ring in new AwakeRings(_rings))
             {
-                ring.Applier.Telemetry?.Publish(Leadership.IsLeader, Leadership.HasQuorum, lag);
+                ring.AppliedRing.Telemetry?.Publish(Leadership.IsLeader, Leadership.HasQuorum, lag);
                 ring.RestIfQuiet();
             }
         }
     }
 
-    private Proposer MakeProposer(Applier applier, Holder holder, GroupOptions options, Proposer? host)
+    private Proposer MakeProposer(AppliedRing applier, Holder holder, GroupOptions options, Proposer? host)
     {
         var versions = new VersionPlan(applier.Contract) { Barrier = _options.Barrier };
         return new Proposer(Replica, new PendingCommands(options, _budget), applier, versions, holder, options, host);

@@ -58,9 +58,9 @@ internal sealed class Progress(
             return;
         }
 
-        Invariant.Require(loop.Applier.Applied == replica.Decided || !loop.IsCurrent, $"applied {loop.Applier.Applied}, decided {replica.Decided}");
+        Invariant.Require(loop.AppliedRing.Applied == replica.Decided || !loop.IsCurrent, $"applied {loop.AppliedRing.Applied}, decided {replica.Decided}");
         FollowLeadership(outputs);
-        if (loop.AwaitsDisk && leadership.HasCaughtUp(loop.Applier.Applied))
+        if (loop.AwaitsDisk && leadership.HasCaughtUp(loop.AppliedRing.Applied))
         {
             loop.CaughtUp();
         }
@@ -100,7 +100,7 @@ internal sealed class Progress(
 
         foreach (RingCore ring in rings)
         {
-            ActiveVersion version = ring.Applier.Version;
+            ActiveVersion version = ring.AppliedRing.Version;
             if (!outputs.AppliesLater && version.OwesSnapshot(replica.Snapshot?.Slot ?? Slot.None) && snapshots.Obstacle(isForced: false) is null)
             {
                 version.MadeUp();
@@ -212,7 +212,7 @@ internal sealed class Progress(
     {
         foreach (RingCore ring in rings)
         {
-            if ((ring.Applier.Ring?.Group ?? 0) == group)
+            if ((ring.AppliedRing.Ring?.Group ?? 0) == group)
             {
                 return ring.Responder;
             }

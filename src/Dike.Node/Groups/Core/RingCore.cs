@@ -22,9 +22,9 @@ internal sealed class RingCore
     /// <param name="lane">Tells its reads from those of the log's other rings.</param>
     public RingCore(LogCore log, Proposer proposer, GroupOptions options, int lane)
     {
-        (Replica replica, Leadership leadership, Applier applier) = (log.Replica, log.Leadership, proposer.Applier);
+        (Replica replica, Leadership leadership, AppliedRing applier) = (log.Replica, log.Leadership, proposer.AppliedRing);
         _log = log;
-        Applier = applier;
+        AppliedRing = applier;
         Proposer = proposer;
         Options = options;
         Responder = new Responder(Commands, applier, leadership);
@@ -55,7 +55,7 @@ internal sealed class RingCore
         }
     }
 
-    public Applier Applier { get; }
+    public AppliedRing AppliedRing { get; }
 
     public GroupOptions Options { get; }
 
@@ -87,7 +87,7 @@ internal sealed class RingCore
 
     public IndexBuild Indexes { get; }
 
-    public WorkListing Listing => new(Applier, Outbox);
+    public WorkListing Listing => new(AppliedRing, Outbox);
 
     /// <summary>Whether the directory no longer has it in this log, so that it takes no input.</summary>
     public bool IsDismissed { get; private set; }
@@ -103,22 +103,22 @@ internal sealed class RingCore
     /// <summary>
     /// Whether the turns of a shared log pass it by, because it was quiet and has had no input or entry since. The next tick makes up for them.
     /// </summary>
-    public bool IsResting => _restsAfter == Applier.States.Applying;
+    public bool IsResting => _restsAfter == AppliedRing.States.Applying;
 
-    public bool HasPendingWork => (Applier.Outbox.Effects.Count > 0 && !Applier.Outbox.Head.IsPaused)
-        || Feed.Policy.Consumers.Any(consumer => ConsumerRun.HasWork(consumer, Applier));
+    public bool HasPendingWork => (AppliedRing.Outbox.Effects.Count > 0 && !AppliedRing.Outbox.Head.IsPaused)
+        || Feed.Policy.Consumers.Any(consumer => ConsumerRun.HasWork(consumer, AppliedRing));
 
     /// <summary>The log time at which the next timer or timeout of a request is due, or null.</summary>
     public long? NextTimerDue =>
-        Applier.Outbox.Waits.Index?.Next is { } wait ? Math.Min(wait.Due, Applier.Timers.NextDue ?? long.MaxValue) : Applier.Timers.NextDue;
+        AppliedRing.Outbox.Waits.Index?.Next is { } wait ? Math.Min(wait.Due, AppliedRing.Timers.NextDue ?? long.MaxValue) : AppliedRing.Timers.NextDue;
 
     /// <summary>Its part of the log's outputs.</summary>
-    public GroupOutputs Of(GroupOutputs outputs) => Applier.Ring is { } ring ? outputs.Of(ring.Group) : outputs;
+    public GroupOutputs Of(GroupOutputs outputs) => AppliedRing.Ring is { } ring ? outputs.Of(ring.Group) : outputs;
 
     public void Wake() => _restsAfter = null;
 
     /// <summary>Ends a turn in which it has taken part.</summary>
-    public void RestIfQuiet() => _restsAfter = Applier.Ring is not null && Reader.Watches.IsEmpty && IsQuiet ? Applier.States.Applying : null;
+    public void RestIfQuiet() => _restsAfter = AppliedRing.Ring is not null && Reader.Watches.IsEmpty && IsQuiet ? AppliedRing.States.Applying : null;
 
     /// <summary>Answers a call, lets it wait, or gathers it for the end of the turn.</summary>
     public void Submit(CallTicket ticket, Call call, Moment now, GroupOutputs outputs, INodeAdmission? node)
@@ -129,7 +129,7 @@ internal sealed class RingCore
             Call = call,
             Stamp = IdempotencyStamp.Of(call, Options.IdempotencyRetention),
             Now = now,
-            Applier = Applier,
+            AppliedRing = AppliedRing,
             Options = Options,
             Outputs = Of(outputs),
             Node = node,
@@ -145,7 +145,7 @@ internal sealed class RingCore
     public void Stop(GroupOutputs outputs)
     {
         Array.ForEach(Proposer.Jobs, job => job.Stop(Of(outputs)));
-        Applier.Telemetry?.Halt();
+        AppliedRing.Telemetry?.Halt();
     }
 
     /// <summary>The ring has left its log. Its callers are sent elsewhere.</summary>
@@ -160,16 +160,16 @@ internal sealed class RingCore
     private LeaderJob[] ListJobs() =>
     [
         Transactions,
-        new RequestTimeoutJob(_log.Replica, Applier, Proposer, Options),
-        new InboxJob(_log.Replica, Applier, Proposer),
-        new TimerJob(_log.Replica, Applier, Proposer, Options),
+        new RequestTimeoutJob(_log.Replica, AppliedRing, Proposer, Options),
+        new InboxJob(_log.Replica, AppliedRing, Proposer),
+        new TimerJob(_log.Replica, AppliedRing, Proposer, Options),
         Proposer.Signals,
         Outbox,
         Feed,
         SessionExpiry,
         _tickets,
-        new BackfillJob(_log.Replica, Applier, Proposer, Options),
-        new ReleaseJob(_log.Replica, Applier),
+        new BackfillJob(_log.Replica, AppliedRing, Proposer, Options),
+        new ReleaseJob(_log.Replica, AppliedRing),
         Drain,
         Split,
     ];
@@ -186,18 +186,18 @@ internal sealed class RingCore
         Split = Split,
     };
 
-    private SplitJob MakeSplit() => new(_log.Replica, Applier, Proposer, Commands, Options)
+    private SplitJob MakeSplit() => new(_log.Replica, AppliedRing, Proposer, Commands, Options)
     {
         Drain = Drain,
         Outbox = Outbox,
         Transactions = Transactions,
-        Copy = new SplitCopy(_log.Replica, Applier, _log.Snapshots, _log.Move, Options),
+        Copy = new SplitCopy(_log.Replica, AppliedRing, _log.Snapshots, _log.Move, Options),
     };
 
-    private Reader MakeReader(int lane) => new(_log.Replica, Applier, _log.Leadership, Proposer.Clock)
+    private Reader MakeReader(int lane) => new(_log.Replica, AppliedRing, _log.Leadership, Proposer.Clock)
     {
         Lane = lane,
-        Events = new EventReads(Applier, Options.Cluster, Options.DurabilityOf(Applier.Contract.Name)),
+        Events = new EventReads(AppliedRing, Options.Cluster, Options.DurabilityOf(AppliedRing.Contract.Name)),
         WorkOf = (key, utcTicks) => Listing.Of(key, utcTicks),
         AttemptsOf = key => Outbox.ReportOn(key),
     };

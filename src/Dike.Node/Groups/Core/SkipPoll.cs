@@ -30,7 +30,7 @@ internal sealed class SkipPoll(Replica replica, ApplyLoop loop, Proposer propose
     public bool IsAgreed { get; private set; }
 
     /// <summary>The members that have yet to agree. Below the level, they could not read the question.</summary>
-    private IEnumerable<Member> Silent => Math.Max(options.ClusterLevel(), loop.Applier.Tables.Level) < FeatureLevels.AgreedSkips
+    private IEnumerable<Member> Silent => Math.Max(options.ClusterLevel(), loop.AppliedRing.Tables.Level) < FeatureLevels.AgreedSkips
         ? []
         : replica.Members.Where(member => member.Id != replica.Self.Id && !_agreed.Contains(member.Id) && !_givenUp.Contains(member.Id));
 
@@ -49,12 +49,12 @@ internal sealed class SkipPoll(Replica replica, ApplyLoop loop, Proposer propose
     /// <returns>Why the slot cannot be skipped, or null if the poll is under way.</returns>
     public string? Begin(Slot slot, GroupOutputs outputs)
     {
-        if (loop.Applier.Skipped.Contains(slot) || IsOpen(slot))
+        if (loop.AppliedRing.Skipped.Contains(slot) || IsOpen(slot))
         {
             return null;
         }
 
-        if (slot <= loop.Applier.Applied)
+        if (slot <= loop.AppliedRing.Applied)
         {
             return AppliedText(slot, replica.Self.Node);
         }
@@ -75,8 +75,8 @@ internal sealed class SkipPoll(Replica replica, ApplyLoop loop, Proposer propose
 
     public void Receive(ReplicaId from, SkipAsked asked, GroupOutputs outputs)
     {
-        bool isSkipped = loop.Applier.Skipped.Contains(asked.Slot);
-        if (isSkipped || asked.Slot <= loop.Applier.Applied)
+        bool isSkipped = loop.AppliedRing.Skipped.Contains(asked.Slot);
+        if (isSkipped || asked.Slot <= loop.AppliedRing.Applied)
         {
             outputs.GroupSends.Add((from, new SkipAnswered(asked, HasApplied: !isSkipped)));
         }
@@ -113,7 +113,7 @@ internal sealed class SkipPoll(Replica replica, ApplyLoop loop, Proposer propose
         }
 
         int timeouts = ++_ticks / options.Paxos.ElectionTimeoutTicks;
-        if (loop.Applier.Skipped.Contains(slot) || timeouts >= PollTimeouts)
+        if (loop.AppliedRing.Skipped.Contains(slot) || timeouts >= PollTimeouts)
         {
             End(refusal: null);
         }
@@ -141,10 +141,10 @@ internal sealed class SkipPoll(Replica replica, ApplyLoop loop, Proposer propose
     {
         IsAgreed |= !Silent.Any();
         Slot slot = _question!.Slot;
-        Invariant.Require(slot > loop.Applier.Applied || loop.Applier.Skipped.Contains(slot) || replica.Snapshot?.Slot >= slot, $"held slot {slot}");
+        Invariant.Require(slot > loop.AppliedRing.Applied || loop.AppliedRing.Skipped.Contains(slot) || replica.Snapshot?.Slot >= slot, $"held slot {slot}");
 
         // A proposal is lost during a hand-over, so it is repeated whenever none is under way.
-        if (IsAgreed && slot > loop.Applier.Applied && (!replica.IsLeader || replica.Last == replica.Decided))
+        if (IsAgreed && slot > loop.AppliedRing.Applied && (!replica.IsLeader || replica.Last == replica.Decided))
         {
             proposer.RetriesOf = skipped => LoggedRetries.Of(skipped, replica, loop);
             proposer.Skip = slot;

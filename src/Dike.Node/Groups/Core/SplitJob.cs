@@ -10,7 +10,7 @@ namespace Dike.Node.Groups;
 /// A leader's part of a split: holds new work back, seals the drained group, and reopens it if the split is cancelled. Only the seal is
 /// replicated. A leader that has not heard of the split keeps serving, which delays the seal and loses nothing.
 /// </summary>
-internal sealed class SplitJob(Replica replica, Applier applier, Proposer proposer, PendingCommands commands, GroupOptions options) : LeaderJob
+internal sealed class SplitJob(Replica replica, AppliedRing applier, Proposer proposer, PendingCommands commands, GroupOptions options) : LeaderJob
 {
     private SplitView _view;
     private long? _holdsSinceMs;

@@ -11,12 +11,12 @@ internal sealed class StepAdmission(List<RingCore> rings)
     /// <summary>Refuses a procedure that a ring it can reach would refuse.</summary>
     public CallResult? RefuseProcedure(in IncomingCall call)
     {
-        if (call.Command is not null || call.Applier.Contract.FindProcedure(call.Call.Method) is not { } procedure || call.IsRepeatAt(call.LogTime))
+        if (call.Command is not null || call.AppliedRing.Contract.FindProcedure(call.Call.Method) is not { } procedure || call.IsRepeatAt(call.LogTime))
         {
             return null;
         }
 
-        if (Math.Max(call.Applier.Tables.Level, call.Options.ClusterLevel()) < FeatureLevels.Procedures)
+        if (Math.Max(call.AppliedRing.Tables.Level, call.Options.ClusterLevel()) < FeatureLevels.Procedures)
         {
             return Answer.Of(call.Ticket, ProcedureResults.TooEarly(default));
         }
@@ -24,13 +24,13 @@ internal sealed class StepAdmission(List<RingCore> rings)
         RingCore? ring = null;
         foreach (ProcedureUse use in procedure.Uses)
         {
-            if (use.Machine != ring?.Applier.Contract)
+            if (use.Machine != ring?.AppliedRing.Contract)
             {
-                ring = Find(ProcedureReach.FindRing(call.Applier, use.Machine));
+                ring = Find(ProcedureReach.FindRing(call.AppliedRing, use.Machine));
                 if (FindDelay(ring, use.Machine) is { } delay)
                 {
                     // No ring ever joins a log that is not shared, and apply rejects the call.
-                    return call.Applier.Rings.IsShared ? call.RetryLater(delay) : null;
+                    return call.AppliedRing.Rings.IsShared ? call.RetryLater(delay) : null;
                 }
             }
 
@@ -48,14 +48,14 @@ internal sealed class StepAdmission(List<RingCore> rings)
     {
         // The claim of an idempotency key in another ring is a call of its own.
         if (call.Command is not BeginTransaction { Parts.Length: > 1 } begin || call.Call.Extras is { IsClaim: true } or { HomePart: not null }
-            || !call.Applier.Rings.IsShared || call.Applier.Tables.Level < FeatureLevels.Procedures)
+            || !call.AppliedRing.Rings.IsShared || call.AppliedRing.Tables.Level < FeatureLevels.Procedures)
         {
             return false;
         }
 
         for (int part = 1; part < begin.Parts.Length; part++)
         {
-            if (Find(SingleEntryCommits.FindRing(call.Applier, begin.Parts[part].Address)) is not { } ring || !Admits(ring, begin.Parts[part], call))
+            if (Find(SingleEntryCommits.FindRing(call.AppliedRing, begin.Parts[part].Address)) is not { } ring || !Admits(ring, begin.Parts[part], call))
             {
                 return false;
             }
@@ -64,18 +64,18 @@ internal sealed class StepAdmission(List<RingCore> rings)
         return true;
     }
 
-    private static bool IsLeaving(RingCore ring) => ring.Options.IsDeleting(ring.Applier.Description.Group.Value);
+    private static bool IsLeaving(RingCore ring) => ring.Options.IsDeleting(ring.AppliedRing.Description.Group.Value);
 
     private static bool Admits(RingCore ring, TransactionPart part, in IncomingCall whole)
     {
-        Applier applier = ring.Applier;
+        AppliedRing applier = ring.AppliedRing;
         var own = new BeginTransaction([part]);
         IncomingCall call = whole with
         {
             Call = whole.Call with { Group = applier.Description.Group.Value, Machine = part.Address.Machine, Key = part.Address.Key, Extras = null },
             Command = own,
             Stamp = null,
-            Applier = applier,
+            AppliedRing = applier,
             Options = ring.Options,
         };
 
@@ -95,17 +95,17 @@ internal sealed class StepAdmission(List<RingCore> rings)
             return ProcedureResults.NotJoined(machine.Name);
         }
 
-        RingCore? registry = machine.UniqueRules.Length > 0 ? rings.Find(static one => one.Applier.Description.Ring == UniqueContract.Name) : null;
-        return (ring.Applier.IsClosed ? ring : registry) is { Applier.IsClosed: true } closed ? ProcedureResults.Closed(closed.Applier)
-            : IsLeaving(ring) ? $"its procedure uses the ring '{ring.Applier.Description.Ring}', which is being deleted"
+        RingCore? registry = machine.UniqueRules.Length > 0 ? rings.Find(static one => one.AppliedRing.Description.Ring == UniqueContract.Name) : null;
+        return (ring.AppliedRing.IsClosed ? ring : registry) is { AppliedRing.IsClosed: true } closed ? ProcedureResults.Closed(closed.AppliedRing)
+            : IsLeaving(ring) ? $"its procedure uses the ring '{ring.AppliedRing.Description.Ring}', which is being deleted"
             : null;
     }
 
-    private RingCore? Find(Applier? applier)
+    private RingCore? Find(AppliedRing? applier)
     {
         foreach (RingCore ring in rings)
         {
-            if (ring.Applier == applier)
+            if (ring.AppliedRing == applier)
             {
                 return ring;
             }

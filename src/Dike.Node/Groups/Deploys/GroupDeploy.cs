@@ -89,9 +89,9 @@ internal sealed class GroupDeploy
         : _start.Stop is { } earlier && earlier.Applied < Applied ? earlier with { Applied = Applied }
         : _start.Stop;
 
-    private Slot Applied => _loop.Applier.Applied;
+    private Slot Applied => _loop.AppliedRing.Applied;
 
-    private ActiveRevision Active => _loop.Applier.Tables.Revision;
+    private ActiveRevision Active => _loop.AppliedRing.Tables.Revision;
 
     private Slot Saved => _replica.Snapshot?.Slot ?? Slot.None;
 
@@ -187,11 +187,11 @@ internal sealed class GroupDeploy
 
         // The first set would be as large as a tiny state, whose snapshot needs fewer rounds.
         long stateBytes = _snapshots.StateBytes + _replica.LogBytes;
-        RecordTable tables = _loop.Applier.Tables;
+        RecordTable tables = _loop.AppliedRing.Tables;
         long storedBytes = tables.All.Sum(static table => table.States.StoredBytes);
         bool copies = _options.ClusterLevel() >= FeatureLevels.LoggedSets && tables.Level >= FeatureLevels.Floor && !_avoidsSets
             && Math.Max(stateBytes, storedBytes) > _options.LastSetBytes / CopyPace.TinyShare;
-        if (_copy is null && copies && successor != 0 && !IsPaused && !_pause.IsResting && _loop.Applier.IsBetweenBatches)
+        if (_copy is null && copies && successor != 0 && !IsPaused && !_pause.IsResting && _loop.AppliedRing.IsBetweenBatches)
         {
             // A deploy cancels a split, whose copy may not have heard of that yet.
             Array.ForEach([.. tables.All], static table => table.Tracker?.Dispose());

@@ -18,7 +18,7 @@ internal sealed class HandoverCopy(Replica replica, ApplyLoop loop, Proposer pro
 
     private const int LeastHugeKeyBytes = 64 << 10;
 
-    private readonly LogTracker _tracker = new(loop.Applier.Rings);
+    private readonly LogTracker _tracker = new(loop.AppliedRing.Rings);
     private readonly Ballot _ballot = replica.Promised;
 
     // What is left of the current set: one writer, or one for each table of a shared log.
@@ -33,7 +33,7 @@ internal sealed class HandoverCopy(Replica replica, ApplyLoop loop, Proposer pro
 
     public ulong Successor => successor;
 
-    public Slot Base { get; } = loop.Applier.Applied;
+    public Slot Base { get; } = loop.AppliedRing.Applied;
 
     public CopyPace Pace { get; } = new(options.LastSetBytes, stateBytes);
 
@@ -78,8 +78,8 @@ internal sealed class HandoverCopy(Replica replica, ApplyLoop loop, Proposer pro
     /// <summary>Begins the next set if it is due, and proposes pieces.</summary>
     public void Send(bool isPaused, Moment now, GroupOutputs outputs)
     {
-        bool isDue = _writers.Count == 0 && loop.LastWork > _tracker.Since && loop.Applier.IsBetweenBatches
-            && (isPaused ? loop.Applier.Applied == replica.Last : _hasRoundEnded && (_hasTicked || !Pace.IsClose));
+        bool isDue = _writers.Count == 0 && loop.LastWork > _tracker.Since && loop.AppliedRing.IsBetweenBatches
+            && (isPaused ? loop.AppliedRing.Applied == replica.Last : _hasRoundEnded && (_hasTicked || !Pace.IsClose));
         if ((!isDue && (_writers.Count == 0 || !HasRoom)) || outputs.Defer())
         {
             return;
@@ -105,7 +105,7 @@ internal sealed class HandoverCopy(Replica replica, ApplyLoop loop, Proposer pro
 
     private void Propose(ChangeSetWriter writer, Moment now, GroupOutputs outputs)
     {
-        Invariant.Require(Base <= writer.From && writer.To <= loop.Applier.Applied, $"changes from {writer.From} to {writer.To}, base {Base}");
+        Invariant.Require(Base <= writer.From && writer.To <= loop.AppliedRing.Applied, $"changes from {writer.From} to {writer.To}, base {Base}");
         ReadOnlyMemory<byte> bytes = writer.Next(PieceBytes);
         var piece = new SetPiece(writer.From, writer.To, _pieces++, writer.IsDone && _writers.Count == 1, bytes);
         _hasFailed = writer.Failure is not null || !proposer.ProposeAlone(piece.ToEntry(), now, outputs);

@@ -22,7 +22,7 @@ internal sealed class OutputGate(Replica replica, ApplyLoop loop, GroupSnapshots
 
     public bool IsBusy => _held.Count > 0;
 
-    private Slot Needs => loop.Applier.Applied < loop.LastWork ? loop.Applier.Applied : loop.LastWork;
+    private Slot Needs => loop.AppliedRing.Applied < loop.LastWork ? loop.AppliedRing.Applied : loop.LastWork;
 
     private bool IsUnsaved => Needs > (replica.Snapshot?.Slot ?? Slot.None);
 
@@ -45,7 +45,7 @@ internal sealed class OutputGate(Replica replica, ApplyLoop loop, GroupSnapshots
     {
         int pause = snapshots.KeepsLog ? LaggardTicks : snapshots.Failure is null ? 0 : RetryTicks;
         if (!outputs.AppliesLater && IsUnsaved && (IsBusy || ShowsState(outputs)) && _sinceTaken >= pause
-            && leadership.HasPassedStart(loop.Applier.Applied) && snapshots.TakeNow(outputs) is null)
+            && leadership.HasPassedStart(loop.AppliedRing.Applied) && snapshots.TakeNow(outputs) is null)
         {
             _sinceTaken = 0;
         }

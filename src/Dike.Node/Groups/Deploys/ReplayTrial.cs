@@ -12,7 +12,7 @@ namespace Dike.Node.Groups;
 /// <param name="applier">The copy.</param>
 /// <param name="start">The slot after which the replay would begin.</param>
 /// <param name="scope">How far it may go.</param>
-internal sealed class ReplayTrial(Applier applier, Slot start, TrialScope scope)
+internal sealed class ReplayTrial(AppliedRing applier, Slot start, TrialScope scope)
 {
     /// <summary>How much later than a command that crashed its leader another one can have got a slot.</summary>
     private const long InFlightTicks = TimeSpan.TicksPerSecond;
@@ -22,7 +22,7 @@ internal sealed class ReplayTrial(Applier applier, Slot start, TrialScope scope)
     private readonly Dictionary<MachineType, ChangedCode> _changes = [];
 
     // One for each ring, from the first changed slot on.
-    private Dictionary<Applier, TransactionAudit>? _audits;
+    private Dictionary<AppliedRing, TransactionAudit>? _audits;
     private string? _firstChange;
     private Slot _soleChange;
     private long _changedAt;
@@ -82,7 +82,7 @@ internal sealed class ReplayTrial(Applier applier, Slot start, TrialScope scope)
 
     private void Compare(Revision? logged) => _logged.AddRange(logged is null ? [] : [logged]);
 
-    private ChangedCode ChangesOf(Applier ring) => _changes.GetValueOrDefault(ring.Type) ?? (_changes[ring.Type] = new(ring.Type, _logged));
+    private ChangedCode ChangesOf(AppliedRing ring) => _changes.GetValueOrDefault(ring.Type) ?? (_changes[ring.Type] = new(ring.Type, _logged));
 
     private void Apply(EntryBatch batch)
     {
@@ -119,7 +119,7 @@ internal sealed class ReplayTrial(Applier applier, Slot start, TrialScope scope)
         }
 
         SystemCommand? message = MessageOf(logged);
-        Applier ring = applier.Rings.Of(batch);
+        AppliedRing ring = applier.Rings.Of(batch);
         bool isChanged = IsChanged(ring, logged, message, replayed);
         if (FindDroppedPart(ring, logged, message) is { } dropped)
         {
@@ -159,7 +159,7 @@ internal sealed class ReplayTrial(Applier applier, Slot start, TrialScope scope)
         string Describe(LogEntry entry) => SlotText.Describe(batch, entry, applier);
     }
 
-    private static TransactionAudit BeginAudit(Applier ring, Slot slot)
+    private static TransactionAudit BeginAudit(AppliedRing ring, Slot slot)
     {
         var audit = new TransactionAudit(ring.Transactions, slot);
         foreach (Waiter waiter in ring.Transactions.Waiters)
@@ -171,7 +171,7 @@ internal sealed class ReplayTrial(Applier applier, Slot start, TrialScope scope)
         return audit;
     }
 
-    private bool IsChanged(Applier ring, LogEntry logged, SystemCommand? message, LogEntry replayed) => logged.Kind switch
+    private bool IsChanged(AppliedRing ring, LogEntry logged, SystemCommand? message, LogEntry replayed) => logged.Kind switch
     {
         // Its states are in the layout of the build that logged it.
         LogEntryKind.Restore => true,
@@ -188,26 +188,26 @@ internal sealed class ReplayTrial(Applier applier, Slot start, TrialScope scope)
     };
 
     /// <summary>One entry runs all parts of a transaction that are in this log.</summary>
-    private bool ReachesChangedPart(Applier ring, LogEntry entry, SystemCommand? message) =>
+    private bool ReachesChangedPart(AppliedRing ring, LogEntry entry, SystemCommand? message) =>
         ((HeldBy(ring, entry, message) as Waiter)?.Message ?? message) is BeginTransaction begin
         && begin.Parts.Skip(1).Any(part => applier.Rings.IsShared && HasChanged(applier.Rings.OfRing(part.Address.Ring)));
 
     /// <summary>A part that has run in this entry would now wait for a ring that is dormant.</summary>
-    private Applier? FindDroppedPart(Applier ring, LogEntry entry, SystemCommand? message) =>
+    private AppliedRing? FindDroppedPart(AppliedRing ring, LogEntry entry, SystemCommand? message) =>
         ((HeldBy(ring, entry, message) as Waiter)?.Message ?? message) is BeginTransaction begin
             ? applier.Rings.Hosted.FirstOrDefault(other => other.IsAway && begin.Parts.Any(part => part.Address.Ring == other.Description.Ring))
             : null;
 
-    private bool HasChanged(Applier? ring) => ring is not null && ChangesOf(ring).IsAny;
+    private bool HasChanged(AppliedRing? ring) => ring is not null && ChangesOf(ring).IsAny;
 
-    private static HeldCommand? HeldBy(Applier ring, LogEntry entry, SystemCommand? message) => entry.Kind switch
+    private static HeldCommand? HeldBy(AppliedRing ring, LogEntry entry, SystemCommand? message) => entry.Kind switch
     {
         LogEntryKind.FireTimer => ring.Timers.Find(entry.Timer),
         LogEntryKind.Receive => ring.Outbox.Peek(entry.Key),
         _ => message is ResumeWaiter resume ? ring.Transactions.FindWaiter(new Slot(resume.Slot)) : null,
     };
 
-    private static IEnumerable<uint> MethodsOf(Applier ring, LogEntry entry, SystemCommand? message)
+    private static IEnumerable<uint> MethodsOf(AppliedRing ring, LogEntry entry, SystemCommand? message)
     {
         HeldCommand? held = HeldBy(ring, entry, message);
         IEnumerable<uint> methods = held switch

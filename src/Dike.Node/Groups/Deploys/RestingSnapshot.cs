@@ -34,13 +34,13 @@ internal sealed class RestingSnapshot(Replica replica, ApplyLoop loop, GroupSnap
     /// <summary>About how large the snapshot would be.</summary>
     public long Bytes => snapshots.Spacing.RewrittenBytes + Math.Min(replica.LogBytes, 1 << 20);
 
-    private Slot Applied => loop.Applier.Applied;
+    private Slot Applied => loop.AppliedRing.Applied;
 
-    private bool CanSave => loop.Applier.Tables.Revision.Current is not null && loop.Gate.HasOwnState
+    private bool CanSave => loop.AppliedRing.Tables.Revision.Current is not null && loop.Gate.HasOwnState
         && ((loop.StoppedReason is null && leadership.HasPassedStart(Applied)) || IsBeforeCrash);
 
     /// <summary>A hotfix of the command that crashes could not replay that command's earlier calls.</summary>
-    private bool IsBeforeCrash => loop.QuarantineReason is not null && loop.Applier.IsBetweenBatches;
+    private bool IsBeforeCrash => loop.QuarantineReason is not null && loop.AppliedRing.IsBetweenBatches;
 
     private bool IsOwed => CanSave && _tried < Applied && (replica.Snapshot?.Slot ?? Slot.None) is var saved && saved < loop.LastWork
         && saved < Applied;
@@ -51,7 +51,7 @@ internal sealed class RestingSnapshot(Replica replica, ApplyLoop loop, GroupSnap
     /// <summary>Each slot is tried once: the disk may be full, or a state may not be exportable.</summary>
     public void Take(GroupOutputs outputs)
     {
-        bool mustWait = snapshots.IsUnderWay || !loop.Applier.IsBetweenBatches;
+        bool mustWait = snapshots.IsUnderWay || !loop.AppliedRing.IsBetweenBatches;
         snapshots.TakeNow(outputs);
         _tried = mustWait ? _tried : Applied;
     }
@@ -69,7 +69,7 @@ internal sealed class RestingSnapshot(Replica replica, ApplyLoop loop, GroupSnap
         }
 
         // Also a replica with nothing to save: it could still get a command while other groups save.
-        loop.IsFrozen = loop.Applier.Tables.Revision.Build.Own is not null;
+        loop.IsFrozen = loop.AppliedRing.Tables.Revision.Build.Own is not null;
         if (IsOwed || (loop.IsFrozen && snapshots.IsUnderWay))
         {
             Take(outputs);

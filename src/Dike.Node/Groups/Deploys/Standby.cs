@@ -34,28 +34,28 @@ internal sealed class Standby(Replica replica, ApplyLoop loop, GroupSnapshots sn
     public bool StartedClean { get; init; }
 
     /// <summary>The slot that the next snapshot must cover; none if it needs no snapshot.</summary>
-    public Slot Needs => _needs > Applier.Applied && !IsFollowingSets ? _needs : Slot.None;
+    public Slot Needs => _needs > AppliedRing.Applied && !IsFollowingSets ? _needs : Slot.None;
 
     /// <summary>Whether the leader's change sets fit its state. It loads no snapshot then, because the pause would have to wait for that.</summary>
-    public bool IsFollowingSets => Active is { IsForeign: true, Refusal: null } && CopyBase != Slot.None && CopyBase <= Applier.Applied;
+    public bool IsFollowingSets => Active is { IsForeign: true, Refusal: null } && CopyBase != Slot.None && CopyBase <= AppliedRing.Applied;
 
     /// <inheritdoc cref="DeployReport.CopyBase"/>
     public Slot CopyBase => peers.Of(replica.Leader)?.CopyBase ?? Slot.None;
 
     /// <summary>Whether it has tried its migration on a recent state, or need not.</summary>
-    public bool HasTried => IsSuperseded || StartedClean || _trial <= Applier.Applied;
+    public bool HasTried => IsSuperseded || StartedClean || _trial <= AppliedRing.Applied;
 
     /// <summary>Whether the group has switched to this build, and only the state is missing here.</summary>
     public bool IsBehindSwitch => Active.Build.Applies(loop.Gate.Latest.Revision!);
 
     /// <summary>Whether it could not store the last snapshot, so that the leader would pause in vain.</summary>
-    public bool LacksSpace => snapshots.Failure is { Unexportable.Value: 0 } && Applier.Applied < loop.LastWork;
+    public bool LacksSpace => snapshots.Failure is { Unexportable.Value: 0 } && AppliedRing.Applied < loop.LastWork;
 
     public bool HasMajority => peers.IsMajority(peers.Members.Count(report => report.Build == loop.Gate.Own!.Id));
 
-    private Applier Applier => loop.Applier;
+    private AppliedRing AppliedRing => loop.AppliedRing;
 
-    private ActiveRevision Active => Applier.Tables.Revision;
+    private ActiveRevision Active => AppliedRing.Tables.Revision;
 
     /// <summary>Asks for a snapshot of all that is decided.</summary>
     public void Refresh() => _needs = Needs == Slot.None ? loop.LastWork : _needs;
@@ -87,8 +87,8 @@ internal sealed class Standby(Replica replica, ApplyLoop loop, GroupSnapshots sn
 
     private void ReadSets(GroupOutputs outputs)
     {
-        TimeSpan end = Applier.Now + TimePerTurn;
-        for (int slices = 0; slices < SlicesPerTurn && Applier.Now < end && loop.Gate.Sets.HasWork; slices++)
+        TimeSpan end = AppliedRing.Now + TimePerTurn;
+        for (int slices = 0; slices < SlicesPerTurn && AppliedRing.Now < end && loop.Gate.Sets.HasWork; slices++)
         {
             if (loop.Gate.Sets.ReadSlice() is { } state)
             {
@@ -105,7 +105,7 @@ internal sealed class Standby(Replica replica, ApplyLoop loop, GroupSnapshots sn
         {
             _needs = loop.Gate.Latest.Since;
         }
-        else if (CopyBase > Applier.Applied && Active.Refusal is null && !LacksSpace)
+        else if (CopyBase > AppliedRing.Applied && Active.Refusal is null && !LacksSpace)
         {
             _needs = CopyBase;
         }
@@ -120,6 +120,6 @@ internal sealed class Standby(Replica replica, ApplyLoop loop, GroupSnapshots sn
         }
     }
 
-    private bool IsUseful(DeployReport offer) => offer.Snapshot?.Slot is { } slot && slot > Applier.Applied && slot <= loop.Taken
+    private bool IsUseful(DeployReport offer) => offer.Snapshot?.Slot is { } slot && slot > AppliedRing.Applied && slot <= loop.Taken
         && ((Needs != Slot.None && slot >= Needs) || offer.Successor == loop.Gate.Own!.Id || (peers.HasHeardAll && !peers.HasApplier));
 }

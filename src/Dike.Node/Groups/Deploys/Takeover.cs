@@ -27,7 +27,7 @@ internal sealed class Takeover(
     /// <summary>Whether this node has the setting. A shared log needs it for each machine that has changed and is not dropped.</summary>
     public bool AcceptsReplay
     {
-        get => field || (loop.Applier.Type is SharedLogType log
+        get => field || (loop.AppliedRing.Type is SharedLogType log
             && loop.Gate.Changed.Select(machine => machine.Type).OfType<MachineType>().ToArray() is [_, ..] types && types.All(log.AcceptsReplay));
         init;
     }
@@ -55,7 +55,7 @@ internal sealed class Takeover(
 
     public SwitchPosition Position => new(Applied, loop.Taken, loop.Gate.Latest.Since, loop.Gate.IsUniform);
 
-    private Slot Applied => loop.Applier.Applied;
+    private Slot Applied => loop.AppliedRing.Applied;
 
     private Revision Own => loop.Gate.Own!;
 
@@ -74,7 +74,7 @@ internal sealed class Takeover(
     /// <summary>Closes the barrier before any group has a leader. The gate does not know yet of a revision in an undecided part of the log.</summary>
     public void Expect(RecoveredState recovered)
     {
-        BuildRevision build = loop.Applier.Tables.Revision.Build;
+        BuildRevision build = loop.AppliedRing.Tables.Revision.Build;
         if (!loop.Gate.IsOpen || recovered.Log.Any(batch => RevisionChange.In(batch) is { } change && !build.Applies(change.To)))
         {
             Block(DeployStatus.Switching);
@@ -153,7 +153,7 @@ internal sealed class Takeover(
         if (NeedsReplay && RisksResults && (trial?.Refusal is not null || !IsAccepted))
         {
             bool isFinal = _stuckTicks >= _graceTicks || peers.Members.Count(one => one.Applied == Applied) == replica.Members.Length;
-            string skip = DeployStatus.SkipOf(loop.Applier.Rings.Named.Description, Quarantined);
+            string skip = DeployStatus.SkipOf(loop.AppliedRing.Rings.Named.Description, Quarantined);
             return DeployStatus.NeedsOldCode(loop.Gate, trial, isFinal ? DeployStage.Refused : DeployStage.Switching, skip);
         }
 
@@ -164,10 +164,10 @@ internal sealed class Takeover(
     {
         if (status != _blocks)
         {
-            GroupDescription group = loop.Applier.Rings.Named.Description;
+            GroupDescription group = loop.AppliedRing.Rings.Named.Description;
             _blocks = status;
             Barrier?.Set(
-                loop.Applier.Description.Group.Value, loop.Applier.Contract.Name, status is null ? null : DeployStatus.HeldBy(group, status));
+                loop.AppliedRing.Description.Group.Value, loop.AppliedRing.Contract.Name, status is null ? null : DeployStatus.HeldBy(group, status));
         }
     }
 }

@@ -16,7 +16,7 @@ internal sealed class TrialRunner(Replica replica, ApplyLoop loop, GroupSnapshot
     /// <summary>Null until all decided commands were tried on the present state.</summary>
     public ReplayVerdict? Verdict => _tried == Position ? _verdict : null;
 
-    private (Slot Applied, Slot LastWork, TrialScope Scope) Position => (loop.Applier.Applied, loop.LastWork, _scope);
+    private (Slot Applied, Slot LastWork, TrialScope Scope) Position => (loop.AppliedRing.Applied, loop.LastWork, _scope);
 
     public void Begin(TrialScope scope, GroupOutputs outputs)
     {
@@ -46,7 +46,7 @@ internal sealed class TrialRunner(Replica replica, ApplyLoop loop, GroupSnapshot
         }
 
         _isLoading = false;
-        if (loaded.Snapshot != replica.Snapshot || loop.Gate.IsOpen || !loop.IsAtGate || loop.Applier.Applied == loop.Taken)
+        if (loaded.Snapshot != replica.Snapshot || loop.Gate.IsOpen || !loop.IsAtGate || loop.AppliedRing.Applied == loop.Taken)
         {
             loaded.State?.Tables.Release();
             return true;
@@ -58,11 +58,11 @@ internal sealed class TrialRunner(Replica replica, ApplyLoop loop, GroupSnapshot
 
     private void Run(RestoredState? state)
     {
-        Applier copy = loop.Applier.CreateScratch();
+        AppliedRing copy = loop.AppliedRing.CreateScratch();
         try
         {
             SnapshotRecovery.Restore(copy, state);
-            _verdict = new ReplayTrial(copy, loop.Applier.Applied, _scope).Run(ReadLog(copy.Applied + 1));
+            _verdict = new ReplayTrial(copy, loop.AppliedRing.Applied, _scope).Run(ReadLog(copy.Applied + 1));
             _tried = Position;
             if (copy.Applied >= loop.Accused)
             {

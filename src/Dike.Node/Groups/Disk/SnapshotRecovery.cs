@@ -39,7 +39,7 @@ internal static class SnapshotRecovery
     }
 
     /// <summary>Has a new replica go on from that state.</summary>
-    public static void Restore(Applier applier, RestoredState? state)
+    public static void Restore(AppliedRing applier, RestoredState? state)
     {
         if (state is not null)
         {

@@ -27,7 +27,7 @@ internal sealed record ConsumerPage(ImmutableArray<StoredEvent> Events, Immutabl
     public Exception? ExportFailure { get; private init; }
 
     /// <summary>It can be empty and still move the position.</summary>
-    public static ConsumerPage After(ConsumerPosition at, int size, Applier applier)
+    public static ConsumerPage After(ConsumerPosition at, int size, AppliedRing applier)
     {
         EventQueue retained = applier.Events.Retained;
         int first = retained.IndexAfter(at.Through);
@@ -55,7 +55,7 @@ internal sealed record ConsumerPage(ImmutableArray<StoredEvent> Events, Immutabl
         return retained.HasAfter(through) ? page : page.WithStates(Math.Min(size - events.Length, MaxLookups), applier);
     }
 
-    private ConsumerPage WithStates(int room, Applier applier)
+    private ConsumerPage WithStates(int room, AppliedRing applier)
     {
         List<StoredEvent> states = [];
         long bytes = Events.Sum(one => one.Bytes);

@@ -4,7 +4,7 @@ using Dike.Paxos;
 namespace Dike.Node.Groups;
 
 /// <summary>Feeds one consumer a batch at a time, while this replica leads. It runs ahead of the logged position. Not replicated.</summary>
-internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier)
+internal sealed class ConsumerRun(ConsumerPolicy policy, AppliedRing applier)
 {
     /// <summary>Bounds the errors in one batch of the log.</summary>
     private const int MaxUnloggedLetters = 32;
@@ -41,12 +41,12 @@ internal sealed class ConsumerRun(ConsumerPolicy policy, Applier applier)
     /// <summary>The monotonic time of its next step, or null if it has none.</summary>
     public long? NextDueMs => IsUnderWay ? 0 : HasWork(policy, applier) ? _dueMs : null;
 
-    public static bool HasWork(ConsumerPolicy policy, Applier applier) => !applier.Outbox.Head.IsPaused
+    public static bool HasWork(ConsumerPolicy policy, AppliedRing applier) => !applier.Outbox.Head.IsPaused
         && applier.Events.Find(policy.Consumer) is { State: DikeConsumerState.Running } logged && IsBehind(logged, applier)
         && !policy.IsHeldAt(logged, applier.Events);
 
     /// <summary>Whether events, states or retries wait for a consumer.</summary>
-    public static bool IsBehind(ConsumerPosition position, Applier applier) => applier.Events.Retained.HasAfter(position.Through)
+    public static bool IsBehind(ConsumerPosition position, AppliedRing applier) => applier.Events.Retained.HasAfter(position.Through)
         || position.StatesAfter is not null || applier.Outbox.DeadLetters.Parked?.NextRetry(position.Name, 0) > 0;
 
     public void Logged()

@@ -5,7 +5,7 @@ using Dike.Wire;
 namespace Dike.Node.Groups;
 
 /// <summary>Logs a group's event settings, runs its consumers, and logs their positions.</summary>
-internal sealed class FeedJob(Replica replica, Applier applier, Proposer proposer, FeedPolicy policy, Func<int> clusterLevel)
+internal sealed class FeedJob(Replica replica, AppliedRing applier, Proposer proposer, FeedPolicy policy, Func<int> clusterLevel)
     : TermJob<ConsumerRun[]>(replica, applier, proposer)
 {
     private readonly StartConsumer[] _starts = [.. policy.Consumers.Select(one => one.Start).OfType<StartConsumer>()];
@@ -17,24 +17,24 @@ internal sealed class FeedJob(Replica replica, Applier applier, Proposer propose
 
     public override bool HasUnlogged => Array.Exists(Current ?? [], static run => run.HasUnlogged);
 
-    public override bool IsBusy => (Applier.Events.Last > 0 || !policy.Consumers.IsEmpty) && Replica.IsLeader
+    public override bool IsBusy => (AppliedRing.Events.Last > 0 || !policy.Consumers.IsEmpty) && Replica.IsLeader
         && (HasWork() || Array.Exists(Current ?? [], static run => run.IsUnderWay));
 
     /// <inheritdoc cref="ConsumerRun.NextDueMs"/>
-    public long? NextDueMs => Current is not { } runs ? null : policy.IsMissingFrom(Applier.Events) ? 0 : runs.Min(run => run.NextDueMs);
+    public long? NextDueMs => Current is not { } runs ? null : policy.IsMissingFrom(AppliedRing.Events) ? 0 : runs.Min(run => run.NextDueMs);
 
     /// <summary>A node that has just started may know the level only from the group's log.</summary>
-    private int Level => Math.Max(Applier.Tables.Level, clusterLevel());
+    private int Level => Math.Max(AppliedRing.Tables.Level, clusterLevel());
 
     /// <summary>Null unless this replica leads and has begun its work.</summary>
     public ConsumerRun? Find(string name) => Array.Find(Current ?? [], run => run.Policy.Consumer == name);
 
     /// <summary>For a consumer with its own start. An unused group waits for its first command, because an entry ties it to a build.</summary>
-    public bool OwesStart(string name) => Applier.Events.Find(name) is { } known
-        ? Applier.Events.AwaitsStart(known) && Level >= FeatureLevels.LateStarts
-        : Applier.Version.Number > 0 || Proposer.IsRaisingVersion;
+    public bool OwesStart(string name) => AppliedRing.Events.Find(name) is { } known
+        ? AppliedRing.Events.AwaitsStart(known) && Level >= FeatureLevels.LateStarts
+        : AppliedRing.Version.Number > 0 || Proposer.IsRaisingVersion;
 
-    public override bool IsDue(in Moment now) => FindUnstarted() is not null && Replica.IsLeader && !Applier.IsClosed;
+    public override bool IsDue(in Moment now) => FindUnstarted() is not null && Replica.IsLeader && !AppliedRing.IsClosed;
 
     /// <summary>A start goes before the leader's first command, so that the consumer misses no event of a build that registers it.</summary>
     public override void AddDue(in Moment now, GroupOutputs outputs)
@@ -62,7 +62,7 @@ internal sealed class FeedJob(Replica replica, Applier applier, Proposer propose
     protected override ConsumerRun[] BeginTerm()
     {
         _isConfigured = false;
-        return [.. policy.Consumers.Select(consumer => new ConsumerRun(consumer, Applier))];
+        return [.. policy.Consumers.Select(consumer => new ConsumerRun(consumer, AppliedRing))];
     }
 
     protected override void EndTerm(ConsumerRun[] term, GroupOutputs outputs) => Array.ForEach(term, run => run.Stop(outputs));
@@ -74,7 +74,7 @@ internal sealed class FeedJob(Replica replica, Applier applier, Proposer propose
             run.Advance(now.MonotonicMs, outputs);
         }
 
-        bool owesSettings = !_isConfigured && policy.IsMissingFrom(Applier.Events);
+        bool owesSettings = !_isConfigured && policy.IsMissingFrom(AppliedRing.Events);
         if (!IsLogDue(now) || !(owesSettings || Array.Exists(term, static run => run.HasUnlogged)))
         {
             return false;
@@ -107,10 +107,10 @@ internal sealed class FeedJob(Replica replica, Applier applier, Proposer propose
 
     private bool HasWork()
     {
-        bool hasWork = policy.IsMissingFrom(Applier.Events) || FindUnstarted() is not null;
+        bool hasWork = policy.IsMissingFrom(AppliedRing.Events) || FindUnstarted() is not null;
         foreach (ConsumerPolicy consumer in policy.Consumers)
         {
-            hasWork |= ConsumerRun.HasWork(consumer, Applier);
+            hasWork |= ConsumerRun.HasWork(consumer, AppliedRing);
         }
 
         return hasWork;

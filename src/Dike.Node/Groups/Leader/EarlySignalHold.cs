@@ -9,7 +9,7 @@ namespace Dike.Node.Groups;
 /// At feature level 7, the start of a workflow deletes the signals that have waited too long, and so does their timer. Logs must keep those
 /// results, so a leader at that level proposes neither. The <see cref="TimerTable"/> holds that timer, and this job holds what may start the key.
 /// </summary>
-internal sealed class EarlySignalHold(Replica replica, Applier applier, GroupOptions options) : LeaderJob
+internal sealed class EarlySignalHold(Replica replica, AppliedRing applier, GroupOptions options) : LeaderJob
 {
     private const string WayOut =
         "The cluster leaves level 7 a day after its upgrade. To end that wait, set Dike:Cluster:MaxFeatureLevel to 8 on every node.";

@@ -6,7 +6,7 @@ namespace Dike.Node.Groups;
 /// Which work waits while the host starts or stops. The host itself may be waiting for some: the effects of a key with a deferred reply, and
 /// at a start whatever follows a call.
 /// </summary>
-internal sealed class HostHold(Applier applier, Responder responder, IWorkHost? host)
+internal sealed class HostHold(AppliedRing applier, Responder responder, IWorkHost? host)
 {
     private SortedSet<string>? _polledKeys;
     private long _firstCallTicks = long.MaxValue;

@@ -13,7 +13,7 @@ namespace Dike.Node.Groups;
 /// </summary>
 /// <remarks>A hosted ring's has a <c>host</c>: that of the log's own group, which proposes the entries about the log.</remarks>
 internal sealed class Proposer(
-    Replica replica, PendingCommands commands, Applier applier, VersionPlan versions, Holder self, GroupOptions options, Proposer? host = null)
+    Replica replica, PendingCommands commands, AppliedRing applier, VersionPlan versions, Holder self, GroupOptions options, Proposer? host = null)
 {
     private readonly List<LogEntry> _entries = [];
     private readonly List<PendingCommand> _batch = [];
@@ -25,7 +25,7 @@ internal sealed class Proposer(
     private Slot _proposedThrough;
     private HostedBatch? _hosted;
 
-    public Applier Applier => applier;
+    public AppliedRing AppliedRing => applier;
 
     public PendingCommands Commands => commands;
 
@@ -344,7 +344,7 @@ internal sealed class Proposer(
     private HostedBatch DescribeHosting(HostedRing ring)
     {
         ImmutableArray<RingTerms> others = [];
-        foreach (Applier other in applier.Rings.Hosted)
+        foreach (AppliedRing other in applier.Rings.Hosted)
         {
             var terms = new RingTerms(other.Ring!.Group, options.SettingsOf(other.Contract.Name), other.Type.LimitedIndexes);
             others = other != applier && (terms.Settings ?? terms.Indexes) is not null ? others.Add(terms) : others;

@@ -7,7 +7,7 @@ namespace Dike.Node.Groups;
 /// Sessions and idempotency keys expire only when a batch moves log time. This logs one where none comes: the group may be idle, or its
 /// commands may be refused because of the very memory that they take.
 /// </summary>
-internal sealed class SessionExpiryJob(Replica replica, Applier applier, Proposer proposer, GroupOptions options) : LeaderJob
+internal sealed class SessionExpiryJob(Replica replica, AppliedRing applier, Proposer proposer, GroupOptions options) : LeaderJob
 {
     /// <summary>Less is not worth waking a group.</summary>
     public const int LeastBytes = 16 << 10;

@@ -4,7 +4,7 @@ using Dike.Paxos;
 namespace Dike.Node.Groups;
 
 /// <summary>A job whose state lasts for one term: while this replica leads in one ballot, with the same tables.</summary>
-internal abstract class TermJob<TTerm>(Replica replica, Applier applier, Proposer proposer) : LeaderJob
+internal abstract class TermJob<TTerm>(Replica replica, AppliedRing applier, Proposer proposer) : LeaderJob
     where TTerm : class
 {
     /// <summary>No caller waits for a job's progress, so much of it shares one entry.</summary>
@@ -24,7 +24,7 @@ internal abstract class TermJob<TTerm>(Replica replica, Applier applier, Propose
 
     protected Replica Replica => replica;
 
-    protected Applier Applier => applier;
+    protected AppliedRing AppliedRing => applier;
 
     protected Proposer Proposer => proposer;
 

@@ -8,7 +8,7 @@ namespace Dike.Node.Groups;
 /// Logs the end of the tickets for which no caller has waited for ten seconds, because a caller that is killed cannot say so.
 /// It counts only the seconds in which this leader serves, so an election, a lost quorum or a pause costs no caller its ticket.
 /// </summary>
-internal sealed class TicketLapseJob(Replica replica, Applier applier, Proposer proposer, Responder responder, Leadership leadership)
+internal sealed class TicketLapseJob(Replica replica, AppliedRing applier, Proposer proposer, Responder responder, Leadership leadership)
     : TermJob<TicketLapseJob.Term>(replica, applier, proposer)
 {
     private const int LookEveryMs = 1_000;
@@ -17,7 +17,7 @@ internal sealed class TicketLapseJob(Replica replica, Applier applier, Proposer 
     private readonly bool _canLapse = applier.Contract.Methods.Any(method => method.TicketLapses);
 
     /// <summary>A new leader needs one turn to find the tickets that it has inherited.</summary>
-    public override bool IsBusy => _canLapse && Replica.IsLeader && !Applier.IsClosed && Applier.Tables.Level >= FeatureLevels.LapsedTickets
+    public override bool IsBusy => _canLapse && Replica.IsLeader && !AppliedRing.IsClosed && AppliedRing.Tables.Level >= FeatureLevels.LapsedTickets
         && Current is not { IdleLooks.Count: 0 };
 
     /// <summary>A ticket has opened, or a caller has come to wait for it.</summary>
@@ -26,7 +26,7 @@ internal sealed class TicketLapseJob(Replica replica, Applier applier, Proposer 
     protected override Term BeginTerm()
     {
         var term = new Term();
-        foreach (Session session in Applier.Sessions.Sorted())
+        foreach (Session session in AppliedRing.Sessions.Sorted())
         {
             foreach ((ulong sequence, StoredResult result) in session.Open)
             {
@@ -75,9 +75,9 @@ internal sealed class TicketLapseJob(Replica replica, Applier applier, Proposer 
     /// <summary>Null if the ticket is closed, or must stay open: its command says so, or its call has an idempotency key.</summary>
     private StoredResult? FindLapsing(CommandId commandId)
     {
-        StoredResult? ticket = Applier.Sessions.Find(commandId)?.Find(commandId.Sequence);
-        bool lapses = ticket?.TicketMethod is { } method && Applier.Contract.Find(method) is { TicketLapses: true };
-        return lapses && Applier.Sessions.Idempotency.FindUnfinished(commandId) is null ? ticket : null;
+        StoredResult? ticket = AppliedRing.Sessions.Find(commandId)?.Find(commandId.Sequence);
+        bool lapses = ticket?.TicketMethod is { } method && AppliedRing.Contract.Find(method) is { TicketLapses: true };
+        return lapses && AppliedRing.Sessions.Idempotency.FindUnfinished(commandId) is null ? ticket : null;
     }
 
     internal sealed class Term

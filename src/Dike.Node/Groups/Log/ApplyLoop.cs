@@ -9,10 +9,10 @@ using Dike.Paxos;
 namespace Dike.Node.Groups;
 
 /// <summary>
-/// Brings decided batches to the <see cref="Applier"/>, as far as they may be applied: not while a mark is being written, not past a slot that kills the process, not
+/// Brings decided batches to the <see cref="AppliedRing"/>, as far as they may be applied: not while a mark is being written, not past a slot that kills the process, not
 /// under a version that this build lacks, and after an unclean start not before it is on disk. What may not be applied waits here; the replica goes on accepting and voting. Owned by the <see cref="GroupCore"/>.
 /// </summary>
-internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier, ApplyGuard guard, DivergenceWatch watch)
+internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedRing applier, ApplyGuard guard, DivergenceWatch watch)
 {
     private readonly Queue<EntryBatch> _waiting = new();
     private readonly NeededIndexes _indexes = new(applier.Rings);
@@ -20,7 +20,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, Applier applier,
     private Slot _taken = applier.Applied;
     private Slot _refutedAt;
 
-    public Applier Applier => applier;
+    public AppliedRing AppliedRing => applier;
 
     public StoredLog Log => log;
 

@@ -7,7 +7,7 @@ namespace Dike.Node.Groups;
 /// A leader's hybrid logical clock. It remembers the times that queries have seen and that messages were sent at, which the log does not
 /// hold, so that no later command gets an earlier time. Nothing here is replicated.
 /// </summary>
-internal sealed class GroupClock(Replica replica, Applier applier)
+internal sealed class GroupClock(Replica replica, AppliedRing applier)
 {
     /// <summary>A time that is farther ahead is ignored. It came from a wrong clock, and would expire sessions and fire timers here.</summary>
     private const long MaxLeadTicks = TimeSpan.TicksPerSecond;

@@ -42,7 +42,7 @@ internal static class LoggedRetries
 
     private static IEnumerable<(Slot, SystemCommand?)> MessagesFrom(Slot first, Replica replica, ApplyLoop loop)
     {
-        Applier? ring = null;
+        AppliedRing? ring = null;
         for (EntryBatch? batch = SlotView.BatchWith(replica, first); batch is not null; batch = replica.AcceptedAt(batch.Last + 1))
         {
             if (batch is not { Kind: EntryKind.Commands, Lost: null } || !loop.Log.TryRecall(batch, out EntryBatch whole, out _))
@@ -51,8 +51,8 @@ internal static class LoggedRetries
             }
 
             // In a shared log, the retries are in the ring of the first.
-            ring ??= loop.Applier.Rings.Of(whole);
-            if (loop.Applier.Rings.Of(whole) != ring)
+            ring ??= loop.AppliedRing.Rings.Of(whole);
+            if (loop.AppliedRing.Rings.Of(whole) != ring)
             {
                 continue;
             }
@@ -67,7 +67,7 @@ internal static class LoggedRetries
         }
     }
 
-    private static SystemCommand? MessageOf(LogEntry entry, Applier applier)
+    private static SystemCommand? MessageOf(LogEntry entry, AppliedRing applier)
     {
         if (entry is not ({ Kind: LogEntryKind.Leader } or { Kind: LogEntryKind.Command, Method: TransactionPart.Tag }))
         {

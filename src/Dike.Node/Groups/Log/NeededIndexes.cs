@@ -8,7 +8,7 @@ namespace Dike.Node.Groups;
 /// </summary>
 internal sealed class NeededIndexes(LogRings rings)
 {
-    private (Applier Ring, int Position)[] _needed = [];
+    private (AppliedRing Ring, int Position)[] _needed = [];
     private int _changes = -1;
 
     public bool AreBuilt => FindUnbuilt() is null;
@@ -21,7 +21,7 @@ internal sealed class NeededIndexes(LogRings rings)
         }
     }
 
-    private (Applier Ring, int Position)? FindUnbuilt()
+    private (AppliedRing Ring, int Position)? FindUnbuilt()
     {
         if (_changes != rings.Changes)
         {
@@ -29,7 +29,7 @@ internal sealed class NeededIndexes(LogRings rings)
             _needed = [.. ListNeeded().Distinct()];
         }
 
-        foreach ((Applier ring, int position) in _needed)
+        foreach ((AppliedRing ring, int position) in _needed)
         {
             // One slice is no wait worth a turn.
             if (ring.States.KeepsBytes && ring.States.Count > ring.Type.IndexSliceKeys && ring.States.Indexes![position] is not { IsBuilt: true })
@@ -41,7 +41,7 @@ internal sealed class NeededIndexes(LogRings rings)
         return null;
     }
 
-    private IEnumerable<(Applier Ring, int Position)> ListNeeded() =>
+    private IEnumerable<(AppliedRing Ring, int Position)> ListNeeded() =>
         from own in rings.All
         from procedure in own.Contract.Procedures
         where !own.Contract.Find(procedure.Tag)!.IsQuery

@@ -7,7 +7,7 @@ namespace Dike.Node.Groups.Poison;
 /// Keeps a replica from applying a slot that may be about to be skipped, because nothing can roll that back. It holds a slot that it has
 /// promised to another member, and one whose skip is in its log but not known to be decided. Owned by the <see cref="ApplyLoop"/>.
 /// </summary>
-internal sealed class SkipHold(Replica replica, Applier applier)
+internal sealed class SkipHold(Replica replica, AppliedRing applier)
 {
     private readonly List<Slot> _slots = [];
     private int _promisedTicks;

@@ -22,8 +22,8 @@ internal readonly record struct SlotView(bool IsSkipped, bool IsQuarantined, str
 
     public static SlotView Of(Replica replica, ApplyLoop loop, Slot slot)
     {
-        var view = new SlotView(loop.Applier.Skipped.Contains(slot), loop.Quarantined != Slot.None, "", null);
-        view = view with { IsApplied = !view.IsSkipped && slot <= loop.Applier.Applied };
+        var view = new SlotView(loop.AppliedRing.Skipped.Contains(slot), loop.Quarantined != Slot.None, "", null);
+        view = view with { IsApplied = !view.IsSkipped && slot <= loop.AppliedRing.Applied };
         if (slot < Slot.First || slot > loop.Taken)
         {
             return view with { Obstacle = $"Slot {slot} is not decided; the last one that is, is {loop.Taken}." };
@@ -46,7 +46,7 @@ internal readonly record struct SlotView(bool IsSkipped, bool IsQuarantined, str
         try
         {
             LogEntry? entry = SlotText.EntryAt(batch, slot);
-            string holds = SlotText.Describe(batch, entry, loop.Applier);
+            string holds = SlotText.Describe(batch, entry, loop.AppliedRing);
             return view with { Holds = holds, Obstacle = SlotText.RunsHandlers(entry) ? null : $"Slot {slot} holds {holds}, no command." };
         }
         catch (InvalidFrameException error)

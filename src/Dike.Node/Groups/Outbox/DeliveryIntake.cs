@@ -16,7 +16,7 @@ internal static class DeliveryIntake
             return null;
         }
 
-        Applier applier = call.Applier;
+        AppliedRing applier = call.AppliedRing;
         try
         {
             if (delivery.Group != applier.Description.Group.Value)

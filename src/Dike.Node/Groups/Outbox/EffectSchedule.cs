@@ -8,7 +8,7 @@ namespace Dike.Node.Groups;
 
 /// <summary>When a leader tries which effect. Each method has its own queue, so a service that hangs delays no other. Not replicated.</summary>
 /// <remarks>No other schedule has seen the effects that commands leave after the slot <c>ownAfter</c>.</remarks>
-internal sealed partial class EffectSchedule(Applier applier, Leadership leadership, HostHold hold, GroupOptions options, long ownAfter)
+internal sealed partial class EffectSchedule(AppliedRing applier, Leadership leadership, HostHold hold, GroupOptions options, long ownAfter)
 {
     /// <summary>How long an effect is retried whose time an outage has used up. With all of it anew, deploys could keep it forever.</summary>
     private const long MaxGraceMs = 5 * TimeSpan.MillisecondsPerMinute;

@@ -6,7 +6,7 @@ namespace Dike.Node.Groups;
 /// <summary>
 /// Runs the messages and results that did not run right after their delivery: their key was locked, the leader changed, or an operator retried them.
 /// </summary>
-internal sealed class InboxJob(Replica replica, Applier applier, Proposer proposer) : LeaderJob
+internal sealed class InboxJob(Replica replica, AppliedRing applier, Proposer proposer) : LeaderJob
 {
     private const int MostAtOnce = 1_024;
 

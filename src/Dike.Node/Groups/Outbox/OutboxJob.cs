@@ -6,7 +6,7 @@ using Dike.Wire;
 namespace Dike.Node.Groups;
 
 /// <summary>Delivers a group's messages, runs its effects, and logs which are done.</summary>
-internal sealed class OutboxJob(Replica replica, Applier applier, Proposer proposer, Leadership leadership, HostHold hold, GroupOptions options)
+internal sealed class OutboxJob(Replica replica, AppliedRing applier, Proposer proposer, Leadership leadership, HostHold hold, GroupOptions options)
     : TermJob<OutboxJob.Term>(replica, applier, proposer)
 {
     private const int MaxAcknowledged = 4_096;
@@ -14,7 +14,7 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
     // An earlier term of the same ballot may have tried the effects up to this slot.
     private long _seenThrough;
 
-    public override bool IsBusy => Replica.IsLeader && (Applier.Outbox.HasWork || Current is { IsIdle: false });
+    public override bool IsBusy => Replica.IsLeader && (AppliedRing.Outbox.HasWork || Current is { IsIdle: false });
 
     /// <summary>A result that the group refuses does not count, because it may be waiting for the handover.</summary>
     public override bool HasUnlogged => Current is { } term
@@ -59,14 +59,14 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
 
     public override string? FindWarning(long utcTicks)
     {
-        OutboxTable table = Applier.Outbox;
+        OutboxTable table = AppliedRing.Outbox;
         if (table.LastLoop is not { Chain: { } chain } last || utcTicks - last.Since > MessageChain.SuspectTicks
             || (chain.Hops < MessageChain.SuspectHops && 2 * table.LoopBytes < options.MaxOutboxBytes))
         {
             return null;
         }
 
-        return $"Messages may be in an endless loop: {Applier.Contract.Find(last.Method)?.Name} has come round again on key "
+        return $"Messages may be in an endless loop: {AppliedRing.Contract.Find(last.Method)?.Name} has come round again on key "
             + FormattableString.Invariant($"'{ErrorText.ShortKey(last.Key)}', after {chain.Hops} messages in a row. ")
             + "To end it, run 'dike outbox stop-loops'.";
     }
@@ -101,12 +101,12 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
 
     protected override Term BeginTerm()
     {
-        Applier.Outbox.Counted = [];
-        Applier.Outbox.Cancelled = [];
-        Applier.Outbox.Stopped = [];
-        Applier.Outbox.FindFailing = FindFailing;
+        AppliedRing.Outbox.Counted = [];
+        AppliedRing.Outbox.Cancelled = [];
+        AppliedRing.Outbox.Stopped = [];
+        AppliedRing.Outbox.FindFailing = FindFailing;
         long ownAfter = Math.Max(Inherited.Value, _seenThrough);
-        return new(Applier, new EffectSchedule(Applier, leadership, hold, options, ownAfter), options, ownAfter);
+        return new(AppliedRing, new EffectSchedule(AppliedRing, leadership, hold, options, ownAfter), options, ownAfter);
     }
 
     protected override void EndTerm(Term term, GroupOutputs outputs)
@@ -122,7 +122,7 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
     protected override bool Advance(Term term, in Moment now, GroupOutputs outputs)
     {
         term.FollowOrders(outputs);
-        term.Router.Advance(now.MonotonicMs, Applier.LogTime, isBusy: Replica.Last > Applier.Applied, outputs);
+        term.Router.Advance(now.MonotonicMs, AppliedRing.LogTime, isBusy: Replica.Last > AppliedRing.Applied, outputs);
         term.Effects.Advance(now, outputs);
         term.TakeEnds(outputs);
         term.Results.Advance(now.MonotonicMs, outputs);
@@ -166,7 +166,7 @@ internal sealed class OutboxJob(Replica replica, Applier applier, Proposer propo
         return true;
     }
 
-    internal sealed class Term(Applier applier, EffectSchedule effects, GroupOptions options, long ownAfter)
+    internal sealed class Term(AppliedRing applier, EffectSchedule effects, GroupOptions options, long ownAfter)
     {
         private (int All, int Retries) _orders = applier.Outbox.Orders;
 

@@ -5,7 +5,7 @@ using Dike.Wire;
 namespace Dike.Node.Groups;
 
 /// <summary>The outbox's admission rule: a full outbox refuses the calls that could add to it.</summary>
-internal sealed class OutboxLimit(Applier applier, GroupOptions options)
+internal sealed class OutboxLimit(AppliedRing applier, GroupOptions options)
 {
     private readonly OutboxThrottle _throttle = new(applier, options, longestPauseMs: 5_000);
 

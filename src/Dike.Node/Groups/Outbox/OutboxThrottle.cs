@@ -3,7 +3,7 @@ using Dike.Node.Replicated;
 namespace Dike.Node.Groups;
 
 /// <summary>Slows timers or deliveries while the outbox is full. To stop them would deadlock two full groups that send to each other.</summary>
-internal sealed class OutboxThrottle(Applier applier, GroupOptions options, int longestPauseMs = int.MaxValue)
+internal sealed class OutboxThrottle(AppliedRing applier, GroupOptions options, int longestPauseMs = int.MaxValue)
 {
     private const int ShortestPauseMs = 50;
 

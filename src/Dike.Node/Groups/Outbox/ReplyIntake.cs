@@ -13,7 +13,7 @@ internal static class ReplyIntake
 
     /// <summary>Converts the replies that have a signature. Null if that is a message's.</summary>
     /// <exception cref="MigrationException">This build cannot read a value that a key waits for.</exception>
-    public static Delivery? Convert(Delivery delivery, Signature sent, Applier applier, INodeAdmission? node)
+    public static Delivery? Convert(Delivery delivery, Signature sent, AppliedRing applier, INodeAdmission? node)
     {
         if (!sent.Method.StartsWith(AskNote.ReplyPrefix, StringComparison.Ordinal))
         {
@@ -28,7 +28,7 @@ internal static class ReplyIntake
             : letter;
     }
 
-    private static Letter Convert(Letter reply, Signature sent, Applier applier, MachineContract? replier)
+    private static Letter Convert(Letter reply, Signature sent, AppliedRing applier, MachineContract? replier)
     {
         AskNote ask = reply.Ask!;
         if (ReplyLayout.Of(applier.Contract, ask.ReplyMethod) is not { Value: { } wanted } layout)

@@ -4,7 +4,7 @@ using Dike.Paxos;
 namespace Dike.Node.Groups;
 
 /// <summary>Logs that requests have timed out. The <see cref="InboxJob"/> then runs their reply commands.</summary>
-internal sealed class RequestTimeoutJob(Replica replica, Applier applier, Proposer proposer, GroupOptions options) : LeaderJob
+internal sealed class RequestTimeoutJob(Replica replica, AppliedRing applier, Proposer proposer, GroupOptions options) : LeaderJob
 {
     private Slot _proposed;
 

@@ -7,7 +7,7 @@ using Dike.Outboxes;
 namespace Dike.Node.Groups;
 
 /// <summary>Describes pending work for an operator, with the attempts and errors that only the leader knows. Only reads.</summary>
-internal sealed class WorkListing(Applier applier, OutboxJob job)
+internal sealed class WorkListing(AppliedRing applier, OutboxJob job)
 {
     public static OutboxEntryKind KindOf(OutboxItem item) => item.Kind switch
     {

@@ -22,11 +22,11 @@ internal static class SlotText
     };
 
     /// <summary>For a command its machine, method and key, and its id or that a timer runs it.</summary>
-    public static string Describe(EntryBatch batch, LogEntry? entry, Applier applier) =>
+    public static string Describe(EntryBatch batch, LogEntry? entry, AppliedRing applier) =>
         entry is null ? $"the entry of kind {batch.Kind}" : Describe(entry, applier.Rings.Of(batch));
 
     /// <summary>The same for an entry of a known ring.</summary>
-    public static string Describe(LogEntry? entry, Applier applier)
+    public static string Describe(LogEntry? entry, AppliedRing applier)
     {
         if (entry is { Kind: LogEntryKind.Command } local && LocalDeliveries.IsIn(local)
             && LocalDeliveries.MethodsOf((Delivery)SystemCommand.Decode(local.Arguments.Span), applier).ToArray() is [.., uint method])
@@ -60,7 +60,7 @@ internal static class SlotText
     }
 
     /// <summary>Why a slot is in quarantine, with the commands that end that.</summary>
-    public static string Quarantine(Applier applier, EntryBatch batch, Slot slot)
+    public static string Quarantine(AppliedRing applier, EntryBatch batch, Slot slot)
     {
         GroupDescription group = applier.Rings.Of(batch).Description;
         string place = string.Create(CultureInfo.InvariantCulture, $"--node {group.Address} {group.Group} {slot}");

@@ -19,7 +19,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     /// <summary>Larger snapshots are not believed in: what is kept of their blocks would have to be made room for at once.</summary>
     private const long MaxBytes = 1L << 40;
 
-    private readonly Applier _applier = loop.Applier;
+    private readonly AppliedRing _applier = loop.AppliedRing;
 
     // Twice as long as a follower or a learner ever waits before it asks again for what it lacks.
     private readonly Laggards _laggards = new(2 * options.Paxos.ElectionTimeoutTicks);
@@ -48,7 +48,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     // Whether a periodic snapshot was left out although the log is long enough for one.
     private bool _isWanted;
 
-    public SnapshotSpacing Spacing { get; } = new(replica, loop.Applier, type);
+    public SnapshotSpacing Spacing { get; } = new(replica, loop.AppliedRing, type);
 
     /// <summary>If the snapshot that the log starts behind has a <see cref="SnapshotHead"/>, its format. Otherwise a lower number.</summary>
     public byte Format { get; set; }

@@ -11,7 +11,7 @@ namespace Dike.Node.Groups.Snapshots;
 /// for that. Who is asked again, and has had none due since, takes its own.
 /// A follower with a large state asks its leader, and waits longer: after a snapshot of its own it would also write the leader's.
 /// </summary>
-internal sealed class SnapshotDemand(Replica replica, GroupSnapshots snapshots, Proposer proposer, Applier applier)
+internal sealed class SnapshotDemand(Replica replica, GroupSnapshots snapshots, Proposer proposer, AppliedRing applier)
 {
     /// <summary>The journal asks with each new segment, which a busy node may fill before the leader has answered.</summary>
     private const int AsksForLargeState = 4;

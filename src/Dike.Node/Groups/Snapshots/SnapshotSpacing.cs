@@ -8,7 +8,7 @@ namespace Dike.Node.Groups.Snapshots;
 /// that the others have, so the <see cref="SnapshotSchedule"/> cannot. Replicas therefore leave out the periodic snapshots, and the leader asks
 /// for one in the log when that is half as large as the state. Owned by <see cref="GroupSnapshots"/>.
 /// </summary>
-internal sealed class SnapshotSpacing(Replica replica, Applier applier, MachineType type)
+internal sealed class SnapshotSpacing(Replica replica, AppliedRing applier, MachineType type)
 {
     /// <summary>What an entry costs besides its payload, in the journal and at a restart.</summary>
     private const int BytesPerSlot = 64;

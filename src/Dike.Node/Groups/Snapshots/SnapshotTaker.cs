@@ -39,8 +39,8 @@ internal sealed class SnapshotTaker(Replica replica, ApplyLoop loop, GroupId gro
     public void Begin(bool mayWait)
     {
         Invariant.Require(!IsBusy, $"a snapshot of slot {_writer?.Slot} is being written");
-        _writer = new SnapshotWriter(loop.Applier, group.Value, type.Contract.Name, loop.Applier.Schedule.BytesSince, options.SnapshotBlockBytes);
-        loop.Applier.ReleaseLog();
+        _writer = new SnapshotWriter(loop.AppliedRing, group.Value, type.Contract.Name, loop.AppliedRing.Schedule.BytesSince, options.SnapshotBlockBytes);
+        loop.AppliedRing.ReleaseLog();
         _feed = new DraftFeed(new DraftHandle(options.SnapshotBlockBytes));
         _turn = new SnapshotTurn(replica.Members, replica.Self.Id, replica.Leader);
         if (!mayWait || _turn.HasCome)

@@ -7,7 +7,7 @@ namespace Dike.Node.Groups.Snapshots;
 /// A replica's side of its <see cref="PartitionCopy"/>, while it serves: gives the children a snapshot, and then one change set after the
 /// other, the last one under the seal. A replica that is sealed already gives only a snapshot. The node begins and ends the copy.
 /// </summary>
-internal sealed class SplitCopy(Replica replica, Applier applier, GroupSnapshots snapshots, StoreMove move, GroupOptions options)
+internal sealed class SplitCopy(Replica replica, AppliedRing applier, GroupSnapshots snapshots, StoreMove move, GroupOptions options)
 {
     private PartitionCopy? _copy;
     private ChangeTracker? _tracker;

@@ -17,14 +17,14 @@ internal sealed class TimerHold
     /// <summary>Commands that have not failed run even without room, because a group may have reached the cap under release 0.5.</summary>
     private const int LeastRoundBytes = 64 << 10;
 
-    private readonly Applier _applier;
+    private readonly AppliedRing _applier;
     private readonly HashSet<uint> _failedMethods = [];
     private readonly Dictionary<CallId, int> _letters = [];
     private readonly HashSet<string> _heldKeys = new(StringComparer.Ordinal);
     private readonly long _room;
     private long _chosenBytes;
 
-    public TimerHold(Applier applier)
+    public TimerHold(AppliedRing applier)
     {
         _applier = applier;
         OutboxTable outbox = applier.Outbox;

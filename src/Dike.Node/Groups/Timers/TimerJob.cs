@@ -7,7 +7,7 @@ namespace Dike.Node.Groups.Timers;
 /// <summary>
 /// Proposes a timer once the log time has reached it. The log decides whether it still runs, so a new leader may propose it again.
 /// </summary>
-internal sealed class TimerJob(Replica replica, Applier applier, Proposer proposer, GroupOptions options) : LeaderJob
+internal sealed class TimerJob(Replica replica, AppliedRing applier, Proposer proposer, GroupOptions options) : LeaderJob
 {
     /// <summary>Many timers that are due at one instant must not hold up all callers.</summary>
     public const int MostAtOnce = 1_024;

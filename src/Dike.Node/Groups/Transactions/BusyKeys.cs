@@ -7,7 +7,7 @@ namespace Dike.Node.Groups.Transactions;
 /// Guesses which keys several transactions want at once. An attempt must not lock those, so it is refused before the log, and its coordinator
 /// delegates the commit to this group. A wrong guess costs only time.
 /// </summary>
-internal sealed class BusyKeys(Applier applier, PendingCommands commands)
+internal sealed class BusyKeys(AppliedRing applier, PendingCommands commands)
 {
     /// <summary>After so many conflicts a key is hot. It then counts as busy between them too.</summary>
     private const int HotConflicts = 8;

@@ -9,7 +9,7 @@ namespace Dike.Node.Groups.Transactions;
 /// The fast path: a leader holds a transaction back, asks all other groups at once, and then logs it with their <see cref="GatheredVotes"/>. None of
 /// this is replicated, and it needs no term: the log alone decides between the votes and an <see cref="AbandonTransaction"/>.
 /// </summary>
-internal sealed class FastCommit(Applier applier, PendingCommands commands, BusyKeys busy)
+internal sealed class FastCommit(AppliedRing applier, PendingCommands commands, BusyKeys busy)
 {
     /// <summary>The rest of the caller's time is left for plain two-phase commit.</summary>
     private const int TimeoutDivisor = 4;

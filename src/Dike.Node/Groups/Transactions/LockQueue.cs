@@ -8,7 +8,7 @@ internal static class LockQueue
     /// <summary>
     /// The waiters that may run. Those that lock nothing go first. The others keep their order: none passes a waiter that wants one of its keys.
     /// </summary>
-    public static List<Waiter> Next(Applier applier, long logTime)
+    public static List<Waiter> Next(AppliedRing applier, long logTime)
     {
         TransactionTable table = applier.Transactions;
         List<Waiter> first = [], next = [];
@@ -45,7 +45,7 @@ internal static class LockQueue
         .Where(holder => holder.Id.IsAttempt);
 
     /// <summary>Steps wait for the lock that they have met, and a part that would lock keys waits for the steps that have reserved them.</summary>
-    private static bool IsHeldBack(Waiter waiter, Applier applier, long logTime) =>
+    private static bool IsHeldBack(Waiter waiter, AppliedRing applier, long logTime) =>
         applier.Commands.Waits.IsBlocked(WaitId.OfWaiter(waiter.Slot), logTime)
         || (waiter.Message is { } part && applier.Commands.Reservations.HoldsBack(part, logTime));
 }

@@ -13,7 +13,7 @@ namespace Dike.Node.Groups.Transactions;
 /// <param name="transaction">The transaction.</param>
 /// <param name="layout">The text of its layout.</param>
 /// <param name="applier">The coordinator's state.</param>
-internal sealed class VoteDrive(PreparedTransaction transaction, string layout, Applier applier) : Drive(transaction)
+internal sealed class VoteDrive(PreparedTransaction transaction, string layout, AppliedRing applier) : Drive(transaction)
 {
     /// <summary>How long a last agent may wait for a lock out of order before that counts as a deadlock.</summary>
     private const int DeadlockMs = 250;

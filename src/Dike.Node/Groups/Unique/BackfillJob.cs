@@ -6,7 +6,7 @@ using Dike.Wire;
 namespace Dike.Node.Groups;
 
 /// <summary>Claims the values that a group's keys held before a unique rule was in force, and warns for as long as several keys share one.</summary>
-internal sealed class BackfillJob(Replica replica, Applier applier, Proposer proposer, GroupOptions options)
+internal sealed class BackfillJob(Replica replica, AppliedRing applier, Proposer proposer, GroupOptions options)
     : TermJob<BackfillJob.Term>(replica, applier, proposer)
 {
     private const int RetryMs = 250;
@@ -23,16 +23,16 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
     public override bool IsBusy => IsActive && (FindUnclaimed() is not null || Array.Exists(Rules, rule => IsToAudit(rule, Current)));
 
     /// <summary>The next audit, or a change of the cluster's level or rings, may bring work.</summary>
-    public override bool IsWaiting => Applier.Type.HasUniqueRules && Replica.IsLeader;
+    public override bool IsWaiting => AppliedRing.Type.HasUniqueRules && Replica.IsLeader;
 
     /// <summary>An unused group has nothing to claim, and an entry would tie it to a build.</summary>
-    private bool IsActive => Applier.Type.HasUniqueRules && Replica.IsLeader && Applier.Version.Number > 0 && !Applier.IsClosed
-        && Math.Max(Applier.Tables.Level, options.ClusterLevel()) >= FeatureLevels.UniqueRules;
+    private bool IsActive => AppliedRing.Type.HasUniqueRules && Replica.IsLeader && AppliedRing.Version.Number > 0 && !AppliedRing.IsClosed
+        && Math.Max(AppliedRing.Tables.Level, options.ClusterLevel()) >= FeatureLevels.UniqueRules;
 
-    private UniqueRule[] Rules => Applier.Tables.Level >= FeatureLevels.EmptyMembers ? _wideRules : Applier.Contract.UniqueRules;
+    private UniqueRule[] Rules => AppliedRing.Tables.Level >= FeatureLevels.EmptyMembers ? _wideRules : AppliedRing.Contract.UniqueRules;
 
     /// <summary>Other partitions rely on the claims of this one, so it must have the same rules even while it is idle.</summary>
-    private bool LacksLevel => Applier.Tables.Level < FeatureLevels.UniqueRules
+    private bool LacksLevel => AppliedRing.Tables.Level < FeatureLevels.UniqueRules
         || (options.ClusterLevel() >= FeatureLevels.EmptyMembers && Array.Exists(Rules, static rule => rule != rule.Wide));
 
     /// <summary>0 while this node knows no such ring.</summary>
@@ -51,8 +51,8 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
 
         if (term.Pass is { } pass && term.NowMs - pass.SinceMs >= QuietMs)
         {
-            return FormattableString.Invariant($"It is claiming the values of '{pass.Rule.Name}', and partition {Applier.Description.Partition} ")
-                + FormattableString.Invariant($"has done {pass.Values} for {Applier.States.Count} keys. Look-ups and new values wait until then. ")
+            return FormattableString.Invariant($"It is claiming the values of '{pass.Rule.Name}', and partition {AppliedRing.Description.Partition} ")
+                + FormattableString.Invariant($"has done {pass.Values} for {AppliedRing.States.Count} keys. Look-ups and new values wait until then. ")
                 + (pass.Registry == 0 ? $"It needs the ring {UniqueContract.Name}, which is created once every node runs this build." : pass.Error);
         }
 
@@ -87,7 +87,7 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
     protected override bool Advance(Term term, in Moment now, GroupOutputs outputs)
     {
         term.NowMs = now.MonotonicMs;
-        if (!IsActive || term.UnderWay is not null || Proposer.IsUnderWay(term.Logged) || Applier.Tables.Level < FeatureLevels.UniqueRules)
+        if (!IsActive || term.UnderWay is not null || Proposer.IsUnderWay(term.Logged) || AppliedRing.Tables.Level < FeatureLevels.UniqueRules)
         {
             return false;
         }
@@ -151,7 +151,7 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
         else if (result.Status == CallStatus.Done)
         {
             term.Warnings.Remove(rule.Wide.Id);
-            term.ToLog = Applier.Tables.ClaimedRules[rule.Id] with { HasDuplicates = false };
+            term.ToLog = AppliedRing.Tables.ClaimedRules[rule.Id] with { HasDuplicates = false };
         }
     }
 
@@ -166,15 +166,15 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
         int registry = Registry;
         if (term.Pass is not { } pass || pass.Rule != rule || pass.Registry != registry)
         {
-            bool widens = rule != rule.Narrow && Applier.Tables.ClaimedRules.ContainsKey(rule.Narrow.Id);
-            pass = new Pass(rule, registry, term.NowMs) { WidensAfter = widens ? Applier.Applied : Slot.None };
+            bool widens = rule != rule.Narrow && AppliedRing.Tables.ClaimedRules.ContainsKey(rule.Narrow.Id);
+            pass = new Pass(rule, registry, term.NowMs) { WidensAfter = widens ? AppliedRing.Applied : Slot.None };
             term.Pass = pass;
         }
 
         // A part that another build or level has prepared may still commit a value without a claim.
         bool awaitsParts = pass.After.Length == 0
-            && Applier.Transactions.Prepared.Any(one => one.Slot <= pass.WidensAfter || (one.IsInDoubt && one.Slot < Applier.Tables.Revision.Since));
-        return registry == 0 || awaitsParts || term.NowMs < pass.DueMs ? null : new(Applier.Description, Applier.Contract.Name, rule, pass.After);
+            && AppliedRing.Transactions.Prepared.Any(one => one.Slot <= pass.WidensAfter || (one.IsInDoubt && one.Slot < AppliedRing.Tables.Revision.Since));
+        return registry == 0 || awaitsParts || term.NowMs < pass.DueMs ? null : new(AppliedRing.Description, AppliedRing.Contract.Name, rule, pass.After);
     }
 
     private AuditCall? NextAudit(Term term)
@@ -189,10 +189,10 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
             term.Audited.Clear();
         }
 
-        return Array.Find(Rules, rule => IsToAudit(rule, term)) is { } next ? new AuditCall(Applier.Description, Applier.Contract.Name, next) : null;
+        return Array.Find(Rules, rule => IsToAudit(rule, term)) is { } next ? new AuditCall(AppliedRing.Description, AppliedRing.Contract.Name, next) : null;
     }
 
-    private bool HasDuplicates(UniqueRule rule) => Applier.Tables.ClaimedRules.GetValueOrDefault(rule.Id) is { HasDuplicates: true };
+    private bool HasDuplicates(UniqueRule rule) => AppliedRing.Tables.ClaimedRules.GetValueOrDefault(rule.Id) is { HasDuplicates: true };
 
     private bool IsToAudit(UniqueRule rule, Term? term) =>
         HasDuplicates(rule) && (term is null || term.ToLog is not null || !term.Audited.Contains(rule.Id));
@@ -202,7 +202,7 @@ internal sealed class BackfillJob(Replica replica, Applier applier, Proposer pro
         int registry = Registry;
         foreach (UniqueRule rule in Rules)
         {
-            if (Applier.Tables.ClaimedRules.GetValueOrDefault(rule.Id) is not { } claimed || (claimed.Registry != registry && registry != 0))
+            if (AppliedRing.Tables.ClaimedRules.GetValueOrDefault(rule.Id) is not { } claimed || (claimed.Registry != registry && registry != 0))
             {
                 return rule;
             }

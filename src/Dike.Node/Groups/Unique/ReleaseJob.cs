@@ -9,7 +9,7 @@ namespace Dike.Node.Groups;
 /// Removes claims that no key needs. Their values are free even without that, so a leader tries each release once. The leaders of
 /// <c>dike.unique</c> sweep up the rest.
 /// </summary>
-internal sealed class ReleaseJob(Replica replica, Applier applier) : LeaderJob
+internal sealed class ReleaseJob(Replica replica, AppliedRing applier) : LeaderJob
 {
     private const int MostAtOnce = 1_024;
     private const int FirstSweepMs = 60 * 60 * 1_000;

@@ -6,7 +6,7 @@ namespace Dike.Node.Groups;
 
 /// <summary>Makes sure that a leader logs commands only under a revision that has them. Called by the <see cref="Proposer"/>.</summary>
 /// <remarks>A shared log has one revision for all its rings, so a hosted ring's plan follows that of its <c>host</c>.</remarks>
-internal sealed class RevisionPlan(Replica replica, Applier applier, GroupOptions options, RevisionPlan? host = null)
+internal sealed class RevisionPlan(Replica replica, AppliedRing applier, GroupOptions options, RevisionPlan? host = null)
 {
     private (ConfigurationId, Ballot) _epoch;
     private Slot _knownFrom;

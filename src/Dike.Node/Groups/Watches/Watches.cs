@@ -8,7 +8,7 @@ namespace Dike.Node.Groups;
 /// The polls that are parked at a group's leader. A query that wakes gets a fresh read index, runs once, and answers the polls for which its
 /// result is news. Nothing here is replicated. Owned by the <see cref="Reader"/>.
 /// </summary>
-internal sealed class Watches(Applier applier, Func<Call, Moment, GroupOutputs, StoredResult> run)
+internal sealed class Watches(AppliedRing applier, Func<Call, Moment, GroupOutputs, StoredResult> run)
 {
     /// <summary>Deadlines are rounded up to this, so that the group looks through its polls at most that often.</summary>
     private const int SweepMs = 1_000;

@@ -7,19 +7,19 @@ namespace Dike.Node.Replicated;
 
 /// <summary>
 /// Turns decided batches into state: in slot order, every slot once, without gaps. It keeps what all rings of a log share, applies the entries
-/// that are about the log, and hands the others to the <see cref="Applier"/> of their ring.
+/// that are about the log, and hands the others to the <see cref="AppliedRing"/> of their ring.
 /// </summary>
 /// <param name="own">The applier of the log's own group.</param>
 /// <param name="checkpointEvery">Every how many slots the replicas compare what the log came to.</param>
 /// <param name="schedule">When snapshots are due.</param>
 /// <param name="founding">The first configuration; unknown to a newcomer that was invited into a later one.</param>
-internal sealed class AppliedLog(Applier own, int checkpointEvery, SnapshotSchedule schedule, LogConfiguration founding)
+internal sealed class AppliedLog(AppliedRing own, int checkpointEvery, SnapshotSchedule schedule, LogConfiguration founding)
 {
     private readonly LogConfiguration _founding = founding;
 
     // The rings that the current batch has reached, and the current entry.
-    private readonly List<Applier> _entered = [];
-    private readonly List<Applier> _joined = [];
+    private readonly List<AppliedRing> _entered = [];
+    private readonly List<AppliedRing> _joined = [];
     private BatchHeader _header;
     private EntryBatch? _batch;
     private Slot _batchFirst;
@@ -64,7 +64,7 @@ internal sealed class AppliedLog(Applier own, int checkpointEvery, SnapshotSched
     /// <summary>Why this build applies nothing any more, or null: it lacks the active version of some ring.</summary>
     public string? StalledReason { get; private set; }
 
-    /// <inheritdoc cref="Applier.Apply(EntryBatch, Slot, List{AppliedCommand}, ApplyOutputs)"/>
+    /// <inheritdoc cref="AppliedRing.Apply(EntryBatch, Slot, List{AppliedCommand}, ApplyOutputs)"/>
     public void Apply(EntryBatch batch, Slot through, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         // Applying a slot twice, or leaving one out, is the fault that no later check can repair: the state would be wrong on this replica alone,
@@ -100,8 +100,8 @@ internal sealed class AppliedLog(Applier own, int checkpointEvery, SnapshotSched
         Invariant.Require(Applied == through || StalledReason is not null, $"applied {Applied}, last of {batch}");
     }
 
-    /// <inheritdoc cref="Applier.Join"/>
-    public Occasion Join(Applier ring, in Occasion at)
+    /// <inheritdoc cref="AppliedRing.Join"/>
+    public Occasion Join(AppliedRing ring, in Occasion at)
     {
         Invariant.Require(_batch is not null && at.Slot == Applied + 1 && !ring.IsAway, $"ring '{ring.Description.Ring}' joins slot {at.Slot}");
         BatchHeader header = _header;
@@ -130,10 +130,10 @@ internal sealed class AppliedLog(Applier own, int checkpointEvery, SnapshotSched
     public void Restore(RestoredState state)
     {
         Invariant.Require(state.Slot > Applied, $"snapshot of slot {state.Slot}, applied {Applied}");
-        (Applier Ring, SessionTable Sessions)[] before = [.. Rings.All.Select(ring => (ring, ring.Sessions))];
+        (AppliedRing Ring, SessionTable Sessions)[] before = [.. Rings.All.Select(ring => (ring, ring.Sessions))];
         Replace(state.Tables, state.Slot);
         (Applied, LogTime, Configuration) = (state.Slot, state.LogTime, state.Configuration);
-        foreach ((Applier ring, RestoredState restored) in Rings.All.Zip(state.Rings.Prepend(state)))
+        foreach ((AppliedRing ring, RestoredState restored) in Rings.All.Zip(state.Rings.Prepend(state)))
         {
             ring.Version.Restore(restored.Version, state.Slot + 1);
             StalledReason ??= ring.Version.StalledReason;
@@ -167,7 +167,7 @@ internal sealed class AppliedLog(Applier own, int checkpointEvery, SnapshotSched
 
     private void ApplyStopSign(StopSign sign, Slot slot)
     {
-        foreach (Applier ring in Rings.All)
+        foreach (AppliedRing ring in Rings.All)
         {
             if (ring.Breaks.Note(slot, Configuration, sign))
             {
@@ -181,7 +181,7 @@ internal sealed class AppliedLog(Applier own, int checkpointEvery, SnapshotSched
     private void ApplyEntries(EntryBatch batch, Slot through, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         int group = BatchCodec.HostedGroupOf(batch.Payload.Span);
-        Applier? ring = group == 0 ? own : Rings.OfGroup(group);
+        AppliedRing? ring = group == 0 ? own : Rings.OfGroup(group);
 
         // Borrowed: the entries take more memory than the payload that they are read from, and are needed only here.
         LogEntry[] entries = ArrayPool<LogEntry>.Shared.Rent(Math.Min(batch.Count, batch.Payload.Length));
@@ -219,7 +219,7 @@ internal sealed class AppliedLog(Applier own, int checkpointEvery, SnapshotSched
         }
     }
 
-    private void ApplyEntries(Applier ring, EntryBatch batch, LogBatch decoded, Slot through, List<AppliedCommand> applied, ApplyOutputs outputs)
+    private void ApplyEntries(AppliedRing ring, EntryBatch batch, LogBatch decoded, Slot through, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         using CultureScope culture = ring.States.EnterCulture();
         _entered.Add(ring);
@@ -246,7 +246,7 @@ internal sealed class AppliedLog(Applier own, int checkpointEvery, SnapshotSched
         StalledReason ??= ring.Version.StalledReason;
     }
 
-    private void ApplyEntry(Applier ring, in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    private void ApplyEntry(AppliedRing ring, in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         // The level may have risen inside the batch.
         using CultureScope culture = ring.States.EnterCulture();
@@ -263,7 +263,7 @@ internal sealed class AppliedLog(Applier own, int checkpointEvery, SnapshotSched
             $"slot {at.Slot} runs in the culture of its host");
         UInt128? stateHash = ring.TryApply(entry, at, applied, outputs) ? null : ApplyOwn(entry, at.Slot, outputs);
         ring.TakeWarnings(entry.Holder, outputs);
-        foreach (Applier joined in _joined)
+        foreach (AppliedRing joined in _joined)
         {
             joined.TakeWarnings(entry.Holder, outputs);
         }
@@ -305,7 +305,7 @@ internal sealed class AppliedLog(Applier own, int checkpointEvery, SnapshotSched
                 throw new GroupHaltedException(slot, $"the entry is of kind {entry.Kind}, which this build does not know.");
         }
 
-        foreach (Applier ring in Rings.Hosted)
+        foreach (AppliedRing ring in Rings.Hosted)
         {
             SealRules.Spoil(ring.Tables);
         }
@@ -327,7 +327,7 @@ internal sealed class AppliedLog(Applier own, int checkpointEvery, SnapshotSched
 
     private void RaiseLevel(int level, Slot slot)
     {
-        foreach (Applier ring in Rings.All)
+        foreach (AppliedRing ring in Rings.All)
         {
             ring.States.Applying = slot;
             ring.Tables.RaiseLevel(level);

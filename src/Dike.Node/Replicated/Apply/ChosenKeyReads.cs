@@ -10,7 +10,7 @@ internal static class ChosenKeyReads
     /// <summary>An answer ends with the key that reaches this, because commands wait while it is made. The client asks again for the rest.</summary>
     public const int MostBytes = 1 << 20;
 
-    public static StoredResult Run(Call call, ChosenKeys keys, Applier applier, long utcTicks, ApplyOutputs outputs)
+    public static StoredResult Run(Call call, ChosenKeys keys, AppliedRing applier, long utcTicks, ApplyOutputs outputs)
     {
         var output = new ArrayBufferWriter<byte>();
         long importLimit = applier.States.ImportedBytes + Scans.ImportBytes;

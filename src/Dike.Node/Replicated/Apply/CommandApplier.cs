@@ -7,9 +7,9 @@ namespace Dike.Node.Replicated;
 
 /// <summary>
 /// Takes a command from its entry to its recorded result. It runs at most once for its session and its idempotency key, and only if its group is
-/// open and its key is free. Made by the <see cref="Applier"/> for its current tables.
+/// open and its key is free. Made by the <see cref="AppliedRing"/> for its current tables.
 /// </summary>
-internal sealed class CommandApplier(Applier applier, CommandRunner runner, IHandlerNotes? notes)
+internal sealed class CommandApplier(AppliedRing applier, CommandRunner runner, IHandlerNotes? notes)
 {
     private readonly RecordTable _tables = applier.Tables;
 

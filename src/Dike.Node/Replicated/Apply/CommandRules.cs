@@ -10,7 +10,7 @@ namespace Dike.Node.Replicated;
 /// The inner pair of methods encloses each run of a handler. The outer pair encloses a command that has come by itself, with its rollback:
 /// those rules run other commands, and only one can be under way at a time.
 /// </remarks>
-internal sealed class CommandRules(Applier applier, HandlerInvoker handler, ErasureGuard erasure)
+internal sealed class CommandRules(AppliedRing applier, HandlerInvoker handler, ErasureGuard erasure)
 {
     private readonly MachineType _type = applier.Type;
     private readonly RecordTable _tables = applier.Tables;

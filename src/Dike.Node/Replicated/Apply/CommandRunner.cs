@@ -24,7 +24,7 @@ internal sealed class CommandRunner
     private Slot _lastRun;
 
     /// <summary>Serves the applier's current tables. A reset or a restore needs a new runner.</summary>
-    public CommandRunner(Applier applier, IHandlerNotes? notes)
+    public CommandRunner(AppliedRing applier, IHandlerNotes? notes)
     {
         _type = applier.Type;
         _states = applier.States;

@@ -45,7 +45,7 @@ internal sealed class HandlerInvoker
     // Those of the handler's last run. A rehearsal comes before the run that counts, and a rollback does not set them.
     private List<HandlerLine>? _lines;
 
-    public HandlerInvoker(Applier applier, ErasureGuard erasure, UndoPoints points, IHandlerNotes? notes)
+    public HandlerInvoker(AppliedRing applier, ErasureGuard erasure, UndoPoints points, IHandlerNotes? notes)
     {
         _description = applier.Description;
         _type = applier.Type;

@@ -21,7 +21,7 @@ internal static class Scans
     /// <summary>Whether the keys that a query reads count as used, and may stay live.</summary>
     public static bool KeepsLive(Scan? scan) => scan is null or { Keys: not null } or { Index: not null, Limit: <= MostLivePageKeys + 1 };
 
-    public static StoredResult Run(Call call, Scan scan, Applier applier, long utcTicks)
+    public static StoredResult Run(Call call, Scan scan, AppliedRing applier, long utcTicks)
     {
         var output = new ArrayBufferWriter<byte>();
         StoredResult? failure = scan.Kind switch
@@ -52,13 +52,13 @@ internal static class Scans
         return null;
     }
 
-    private static StoredResult? WriteKeyCount(Applier applier, long utcTicks, WireWriter writer)
+    private static StoredResult? WriteKeyCount(AppliedRing applier, long utcTicks, WireWriter writer)
     {
         int? gone = applier.Expiry is { } expiry ? expiry.CountGone(Math.Max(applier.LogTime, utcTicks)) : 0;
         return gone is null ? StillExpiring(applier) : WriteCount(applier.States.Count - gone.Value, writer);
     }
 
-    private static StoredResult? WriteSizes(ScanKind kind, Applier applier, WireWriter writer)
+    private static StoredResult? WriteSizes(ScanKind kind, AppliedRing applier, WireWriter writer)
     {
         PartitionSize size = applier.States.MeasureSizes();
 
@@ -71,9 +71,9 @@ internal static class Scans
         return null;
     }
 
-    private static StoredResult StillExpiring(Applier applier) => StoredResult.NotYet(applier.Applied, "it is still deleting expired keys");
+    private static StoredResult StillExpiring(AppliedRing applier) => StoredResult.NotYet(applier.Applied, "it is still deleting expired keys");
 
-    private static StoredResult? WritePage(Call call, Scan scan, Applier applier, long utcTicks, ArrayBufferWriter<byte> output)
+    private static StoredResult? WritePage(Call call, Scan scan, AppliedRing applier, long utcTicks, ArrayBufferWriter<byte> output)
     {
         var writer = new WireWriter(output);
         IEnumerable<string> keys = scan.After.Length > 0 ? applier.States.KeysBehind(scan.After) : applier.States.KeysFrom(scan.Prefix);
@@ -125,7 +125,7 @@ internal static class Scans
         }
     }
 
-    private static StoredResult? WriteWithHash(Call call, Applier applier, long utcTicks, WireWriter writer)
+    private static StoredResult? WriteWithHash(Call call, AppliedRing applier, long utcTicks, WireWriter writer)
     {
         KeyRecord record = default;
         if (applier.States.Contains(call.Key) && !applier.States.TryExportRecord(call.Key, out record, out Exception? failure))
@@ -137,7 +137,7 @@ internal static class Scans
         return WriteValue(call, applier, utcTicks, writer);
     }
 
-    private static StoredResult? WriteState(string key, int maxBytes, Applier applier, WireWriter writer)
+    private static StoredResult? WriteState(string key, int maxBytes, AppliedRing applier, WireWriter writer)
     {
         if (!applier.States.Contains(key))
         {
@@ -164,7 +164,7 @@ internal static class Scans
         }
     }
 
-    private static StoredResult? WriteValue(Call call, Applier applier, long utcTicks, WireWriter writer)
+    private static StoredResult? WriteValue(Call call, AppliedRing applier, long utcTicks, WireWriter writer)
     {
         StoredResult result = applier.Query(call, utcTicks);
         writer.Bytes(result.Value.Span);

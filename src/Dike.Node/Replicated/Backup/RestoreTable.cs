@@ -44,15 +44,15 @@ internal sealed class RestoreTable
         writer.Bytes(_partial.WrittenSpan);
     }
 
-    public RestoreStatus StatusOf(Applier applier) => new(Id, IsClosed, HasData(applier), _offset, _failure);
+    public RestoreStatus StatusOf(AppliedRing applier) => new(Id, IsClosed, HasData(applier), _offset, _failure);
 
     /// <summary>Whether a step is the next one. Any other changes nothing, so each may be decided twice or late.</summary>
-    public bool Accepts(RestoreStep step, Applier applier) => step.Action == BackupAction.Close
+    public bool Accepts(RestoreStep step, AppliedRing applier) => step.Action == BackupAction.Close
         ? step.Id != Id && !IsClosed && !HasData(applier)
         : step.Id == Id && IsClosed && _failure.Length == 0 && _offset == (step.Action == BackupAction.Cancel ? 0 : step.Offset);
 
     /// <returns>The outcome, for the result chain.</returns>
-    public long Apply(RestoreStep step, Applier applier, Slot slot)
+    public long Apply(RestoreStep step, AppliedRing applier, Slot slot)
     {
         if (!Accepts(step, applier))
         {
@@ -90,11 +90,11 @@ internal sealed class RestoreTable
         }
     }
 
-    private static bool HasData(Applier applier) =>
+    private static bool HasData(AppliedRing applier) =>
         applier.States.Count > 0 || applier.Timers.Count > 0 || applier.Outbox.Count > 0 || !applier.Transactions.IsIdle
         || applier.Events.Retained.Count > 0;
 
-    private static void Import(ReadOnlySpan<byte> item, Applier applier, Slot slot)
+    private static void Import(ReadOnlySpan<byte> item, AppliedRing applier, Slot slot)
     {
         var reader = new WireReader(item);
         (var kind, string key) = ((BackupItemKind)reader.Byte(), reader.String(KeyRing.MaxKeyBytes));
@@ -109,7 +109,7 @@ internal sealed class RestoreTable
         throw new InvalidFrameException($"key '{ErrorText.ShortKey(key)}' is repeated, or its item is of an unknown kind");
     }
 
-    private void Load(ReadOnlySpan<byte> bytes, Applier applier, Slot slot)
+    private void Load(ReadOnlySpan<byte> bytes, AppliedRing applier, Slot slot)
     {
         _offset += bytes.Length;
         _partial.Write(bytes);
@@ -127,7 +127,7 @@ internal sealed class RestoreTable
         }
     }
 
-    private void Open(PartitionSummary summary, Applier applier)
+    private void Open(PartitionSummary summary, AppliedRing applier)
     {
         if (_partial.WrittenCount > 0 || applier.States.Count != summary.Keys || applier.Timers.Count != summary.Timers)
         {

@@ -11,7 +11,7 @@ internal sealed class ChangeSetWriter : IDisposable
 {
     private const int BlockBytes = 16 << 10;
 
-    private readonly Applier _applier;
+    private readonly AppliedRing _applier;
     private readonly RecordTable _tables;
     private readonly ChangedKeys _owed;
     private readonly BlockCutter _cutter = new(BlockBytes);
@@ -25,7 +25,7 @@ internal sealed class ChangeSetWriter : IDisposable
     private IEnumerator<bool>? _steps;
     private string? _failure;
 
-    public ChangeSetWriter(Applier applier, Slot from, ChangeNotes notes, ChangedKeys keys)
+    public ChangeSetWriter(AppliedRing applier, Slot from, ChangeNotes notes, ChangedKeys keys)
     {
         Invariant.Require(applier.Configuration.IsKnown && from <= applier.Applied, $"changes from slot {from} to {applier.Applied}");
         _applier = applier;

@@ -8,14 +8,14 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal sealed class ChangeTracker : IDisposable
 {
-    private readonly Applier _applier;
+    private readonly AppliedRing _applier;
     private readonly RecordTable _tables;
     private readonly (int Level, Slot Revision) _origin;
     private ChangeNotes _notes = new();
     private ChangedKeys _keys;
     private ChangeSetWriter? _writer;
 
-    public ChangeTracker(Applier applier)
+    public ChangeTracker(AppliedRing applier)
     {
         _applier = applier;
         _tables = applier.Tables;

@@ -9,7 +9,7 @@ namespace Dike.Node.Replicated;
 /// <summary>
 /// A hash over everything that the slots came to, each chained to the one before: equal on two replicas only if every outcome so far was equal. Part of the
 /// replicated state. Texts that may differ between replicas, as those of exceptions, are not in it, and a value that a delegate computes counts as a constant.
-/// Advanced by the <see cref="Applier"/>, once per slot.
+/// Advanced by the <see cref="AppliedRing"/>, once per slot.
 /// </summary>
 internal sealed class ResultChain
 {

@@ -8,7 +8,7 @@ namespace Dike.Node.Replicated;
 /// Answers <see cref="ReadEvidence"/>. A diverged replica halts while the others continue, so from a state check or a known difference on,
 /// each key's state is saved before its next change. Nothing replicated depends on it, and no failed export leaves it.
 /// </summary>
-internal sealed class StateEvidence(Applier applier)
+internal sealed class StateEvidence(AppliedRing applier)
 {
     /// <summary>No more keys are saved beyond this.</summary>
     public const int MaxSavedBytes = 4 << 20;

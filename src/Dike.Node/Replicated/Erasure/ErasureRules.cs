@@ -57,7 +57,7 @@ internal static class ErasureRules
     }
 
     /// <summary>Notes in a new result the keys whose data it may hold.</summary>
-    public static void Tag(StoredResult result, in LogEntry entry, SystemCommand? command, Applier applier)
+    public static void Tag(StoredResult result, in LogEntry entry, SystemCommand? command, AppliedRing applier)
     {
         if (applier.Tables.Level < FeatureLevels.Background || !result.MayHoldData || Sessionless.Is(entry.CommandId))
         {

@@ -13,14 +13,14 @@ internal sealed record PurgeStep(PurgeOrder Order) : SystemCommand(SystemCommand
 
     public override StoredResult Execute(in LogEntry entry, in SystemContext context)
     {
-        RecordTable table = context.Applier.Tables;
+        RecordTable table = context.AppliedRing.Tables;
         ImmutableArray<ulong> page = [];
         switch (Order.Action)
         {
             case PurgeAction.List:
                 page = [.. table.Erasures.After(Order.Tags.LastOrDefault()).Take(PurgeOrder.MaxTags).Select(note => note.Key)];
                 break;
-            case PurgeAction.Sweep when Sweep(table, context.Applier.Description.Ring) is var (code, obstacle):
+            case PurgeAction.Sweep when Sweep(table, context.AppliedRing.Description.Ring) is var (code, obstacle):
                 return StoredResult.Rejected(context.At.Slot, code, obstacle);
             case PurgeAction.Release:
                 table.Erasures.RemoveThrough(Order.Slot);

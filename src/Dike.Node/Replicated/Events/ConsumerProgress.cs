@@ -14,8 +14,8 @@ internal sealed record ConsumerProgress(ConsumerPosition Reached, ImmutableArray
 
     public override bool Apply(in SystemContext context)
     {
-        EventLog log = context.Applier.Events;
-        OutboxTable outbox = context.Applier.Outbox;
+        EventLog log = context.AppliedRing.Events;
+        OutboxTable outbox = context.AppliedRing.Outbox;
         if (log.Find(Reached.Name) is not { } known || known.Generation != Reached.Generation)
         {
             return false;

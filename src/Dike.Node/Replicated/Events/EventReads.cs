@@ -8,7 +8,7 @@ using Dike.Wire;
 namespace Dike.Node.Replicated;
 
 /// <summary>Answers the scans that read a group's <see cref="EventLog"/>.</summary>
-internal sealed class EventReads(Applier applier, Guid cluster, Durability durability = Durability.Synced)
+internal sealed class EventReads(AppliedRing applier, Guid cluster, Durability durability = Durability.Synced)
 {
     /// <summary>By <see cref="StoredEvent.Bytes"/>. A page ends before it, unless its only event is larger.</summary>
     private const int PageBytes = 128 << 10;

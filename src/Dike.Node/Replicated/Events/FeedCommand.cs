@@ -21,7 +21,7 @@ internal abstract record FeedCommand(SystemCommandKind Kind) : SystemCommand(Kin
     public override StoredResult Execute(in LogEntry entry, in SystemContext context) =>
         StoredResult.Done(context.At.Slot, EncodeCount(Apply(context) ? 1 : 0));
 
-    public override bool Apply(in SystemContext context) => context.Applier.Events.Apply(this);
+    public override bool Apply(in SystemContext context) => context.AppliedRing.Events.Apply(this);
 }
 
 /// <summary>From the group's leader: its node's retention, and the consumers that its build registers. Others stay as they are.</summary>
@@ -58,7 +58,7 @@ internal sealed record StartConsumer(string Name, bool ReadsStates) : FeedComman
 internal sealed record ConsumerOrderMessage(ConsumerOrder Order) : FeedCommand(SystemCommandKind.ConsumerOrder)
 {
     public override StoredResult Execute(in LogEntry entry, in SystemContext context) =>
-        Order.Action == ConsumerAction.Rewind && context.Applier.Events.RefuseRewind(Order) is { } reason
+        Order.Action == ConsumerAction.Rewind && context.AppliedRing.Events.RefuseRewind(Order) is { } reason
             ? StoredResult.Rejected(context.At.Slot, "not-rewound", reason)
             : base.Execute(entry, context);
 

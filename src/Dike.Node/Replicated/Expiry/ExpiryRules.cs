@@ -12,7 +12,7 @@ internal static class ExpiryRules
     /// <summary>Expires the keys of this group's part of a transaction.</summary>
     public static void ExpireKeysOf(SystemCommand command, Holder holder, in SystemContext context)
     {
-        if (context.Applier.Expiry is not null && command is TransactionMessage)
+        if (context.AppliedRing.Expiry is not null && command is TransactionMessage)
         {
             foreach ((int index, TransactionStep step) in command.OwnSteps.Index())
             {
@@ -27,7 +27,7 @@ internal static class ExpiryRules
     /// <param name="ordinal">Tells the expiries of one slot apart.</param>
     public static void Expire(string key, Holder holder, in SystemContext context, int ordinal = 0)
     {
-        Applier applier = context.Applier;
+        AppliedRing applier = context.AppliedRing;
         Slot slot = context.At.Slot;
         if (applier.Expiry is not { } expiry || applier.Tables.Level < FeatureLevels.PromptExpiry || applier.IsClosed
             || applier.Skipped.Contains(slot) || !expiry.IsExpired(key, applier.LogTime))

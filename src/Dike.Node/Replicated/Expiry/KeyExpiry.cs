@@ -7,7 +7,7 @@ namespace Dike.Node.Replicated;
 
 /// <summary>
 /// Finds the keys that have expired, but whose timers have not run yet. It changes nothing, so queries use it too. Owned by the
-/// <see cref="Applier"/> of a machine with <see cref="StateMachineAttribute.ExpireAfter"/>.
+/// <see cref="AppliedRing"/> of a machine with <see cref="StateMachineAttribute.ExpireAfter"/>.
 /// </summary>
 #pragma warning disable CA1001 // The scratch lives as long as the group; disposing it would only give two small objects back to a pool.
 internal sealed class KeyExpiry
@@ -23,11 +23,11 @@ internal sealed class KeyExpiry
     private static readonly byte[] NotFinal = [0];
     private static readonly byte[] Final = [1];
 
-    private readonly Applier _applier;
+    private readonly AppliedRing _applier;
     private readonly OwedWork _owed;
     private readonly MachineCallScratch _scratch;
 
-    private KeyExpiry(Applier applier, uint method)
+    private KeyExpiry(AppliedRing applier, uint method)
     {
         _applier = applier;
         _owed = new OwedWork(applier);
@@ -42,7 +42,7 @@ internal sealed class KeyExpiry
     public uint Method { get; }
 
     /// <summary>Null if the machine's keys do not expire.</summary>
-    public static KeyExpiry? Of(Applier applier)
+    public static KeyExpiry? Of(AppliedRing applier)
     {
         MethodContract? command = applier.Contract.Methods.FirstOrDefault(method => method.Name == GeneratedCommands.Expire);
         bool isGenerated = command is not null && applier.Contract.StateShape.Contains("dikeExpiry", StringComparison.Ordinal);

@@ -10,7 +10,7 @@ namespace Dike.Node.Replicated;
 /// effect or a dead letter either. A schedule never ends, so it ends with its key. Needs <see cref="FeatureLevels.OwedWork"/>.
 /// </summary>
 /// <remarks>Builds of one revision may differ in whether an effect has a result command, so nothing here depends on that.</remarks>
-internal sealed class OwedWork(Applier applier)
+internal sealed class OwedWork(AppliedRing applier)
 {
     private const int MostNamed = 20;
 

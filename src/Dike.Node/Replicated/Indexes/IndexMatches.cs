@@ -8,7 +8,7 @@ namespace Dike.Node.Replicated;
 /// Decides which entries of a look-up count, for one answer: each key once, unless it has expired. Counts and offsets take the counts of the
 /// pages where every entry counts. Otherwise they walk the entries, and stop when they have done enough for one turn.
 /// </summary>
-internal sealed class IndexMatches(LocalIndex index, IndexRange range, Applier applier, long utcTicks)
+internal sealed class IndexMatches(LocalIndex index, IndexRange range, AppliedRing applier, long utcTicks)
 {
     // In the steps of MachineType.IndexAnswerWork.
     private const int WorkOnDisk = 4;

@@ -5,7 +5,7 @@ using Dike.Wire;
 namespace Dike.Node.Replicated;
 
 /// <summary>Writes one page of a look-up. The queries leave the entries as they are, because every key is packed.</summary>
-internal sealed class IndexPage(IndexMatches matches, Call call, Applier applier, long utcTicks)
+internal sealed class IndexPage(IndexMatches matches, Call call, AppliedRing applier, long utcTicks)
 {
     /// <summary>A page may have far fewer entries than its limit.</summary>
     private const int MostReservedBytes = 4 << 10;

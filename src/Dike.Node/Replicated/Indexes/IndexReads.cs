@@ -10,7 +10,7 @@ internal static class IndexReads
     private const int MostValuesOnDisk = 2_000;
 
     /// <summary>Why this node cannot answer the scan with the builds that it knows, or null.</summary>
-    public static string? FindMismatch(Scan scan, Applier applier)
+    public static string? FindMismatch(Scan scan, AppliedRing applier)
     {
         if (scan.Kind == ScanKind.CheckIndexes)
         {
@@ -28,7 +28,7 @@ internal static class IndexReads
     }
 
     /// <summary>Why this replica cannot answer the scan yet, or null. Call it only when there is no mismatch.</summary>
-    public static string? FindDelay(Scan scan, Applier applier) => applier.States.Indexes switch
+    public static string? FindDelay(Scan scan, AppliedRing applier) => applier.States.Indexes switch
     {
         { } all when scan.Kind != ScanKind.CheckIndexes => FindDelay(scan.Index!, all),
         { IsBuilding: true } all => applier.Contract.Indexes.Select((_, position) => all.FindDelay(position)).OfType<string>().FirstOrDefault(),
@@ -36,7 +36,7 @@ internal static class IndexReads
     };
 
     /// <summary>Call it only when there is neither a mismatch nor a delay.</summary>
-    public static StoredResult Run(Call call, Scan scan, Applier applier, long utcTicks)
+    public static StoredResult Run(Call call, Scan scan, AppliedRing applier, long utcTicks)
     {
         try
         {
@@ -53,7 +53,7 @@ internal static class IndexReads
         }
     }
 
-    private static string? FindMismatch(IndexRange range, bool listsValues, Applier applier)
+    private static string? FindMismatch(IndexRange range, bool listsValues, AppliedRing applier)
     {
         if (applier.States.Indexes?.Find(range) is not { } position)
         {
@@ -74,7 +74,7 @@ internal static class IndexReads
         };
     }
 
-    private static string Lacks(string name, Applier applier) => Array.Find(applier.Contract.Indexes, index => index.Name == name) is { } own
+    private static string Lacks(string name, AppliedRing applier) => Array.Find(applier.Contract.Indexes, index => index.Name == name) is { } own
         ? $"its index {own} has other members, types or enum values than the caller's"
         : $"its build has no index {PlainText.Escape(name)}, and nor has that of another node";
 
@@ -89,7 +89,7 @@ internal static class IndexReads
         return delay;
     }
 
-    private static StoredResult? FindUnreadable(IndexRange range, Applier applier)
+    private static StoredResult? FindUnreadable(IndexRange range, AppliedRing applier)
     {
         StoredResult? failure = null;
         if (applier.States.Indexes!.Built(range).FindUnreadable() is { } key)
@@ -106,7 +106,7 @@ internal static class IndexReads
         return failure;
     }
 
-    private static StoredResult? Write(Call call, Scan scan, Applier applier, long utcTicks, ArrayBufferWriter<byte> output)
+    private static StoredResult? Write(Call call, Scan scan, AppliedRing applier, long utcTicks, ArrayBufferWriter<byte> output)
     {
         IndexRange range = scan.Index!;
         var writer = new WireWriter(output);

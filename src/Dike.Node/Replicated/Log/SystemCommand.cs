@@ -93,12 +93,12 @@ internal abstract record SystemCommand(SystemCommandKind Kind)
 }
 
 /// <summary>What the handler of a <see cref="SystemCommand"/> works with.</summary>
-/// <param name="Applier">The replicated state.</param>
+/// <param name="AppliedRing">The replicated state.</param>
 /// <param name="At">The place in the log.</param>
 /// <param name="Waiter">The command's place in the lock queue, if it comes from there.</param>
 /// <param name="Applied">Takes the results of other commands that this one ends.</param>
 /// <param name="Outputs">Takes the work for this process.</param>
-internal readonly record struct SystemContext(Applier Applier, Occasion At, Waiter? Waiter, List<AppliedCommand> Applied, ApplyOutputs Outputs)
+internal readonly record struct SystemContext(AppliedRing AppliedRing, Occasion At, Waiter? Waiter, List<AppliedCommand> Applied, ApplyOutputs Outputs)
 {
     /// <summary>For a leader's entry: whether this process has proposed it, and so logs what comes of it.</summary>
     public bool IsHolder { get; init; }

@@ -9,7 +9,7 @@ internal static class AskerRules
     private const string Discarded = "An operator has discarded the request. The command may have been applied, or may be applied later.";
     private const string NoValue = "The command was applied, but the reply has no value that this build can read. ";
 
-    public static void Receive(Letter reply, ulong outbox, Applier applier)
+    public static void Receive(Letter reply, ulong outbox, AppliedRing applier)
     {
         AskNote ask = reply.Ask!;
         if (applier.Outbox.FindWait(ask.Id) is not { } wait)
@@ -33,7 +33,7 @@ internal static class AskerRules
     }
 
     /// <returns>How many waits have timed out.</returns>
-    public static int TimeOut(Applier applier)
+    public static int TimeOut(AppliedRing applier)
     {
         ItemList waits = applier.Outbox.Waits;
         int count = 0;
@@ -47,10 +47,10 @@ internal static class AskerRules
     }
 
     /// <summary>A request that is still in the outbox may have arrived, because its acknowledgement comes later.</summary>
-    public static void Discard(Guid id, Applier applier) => Fail(new AskResult(id, AskOutcome.Failed, Error: Discarded), applier);
+    public static void Discard(Guid id, AppliedRing applier) => Fail(new AskResult(id, AskOutcome.Failed, Error: Discarded), applier);
 
     /// <summary>Ends the wait, if it is still there, without a reply.</summary>
-    public static void Fail(AskResult result, Applier applier)
+    public static void Fail(AskResult result, AppliedRing applier)
     {
         if (applier.Outbox.FindWait(result.Id) is { } wait)
         {
@@ -58,7 +58,7 @@ internal static class AskerRules
         }
     }
 
-    private static void End(OutboxItem wait, AskResult result, Applier applier) =>
+    private static void End(OutboxItem wait, AskResult result, AppliedRing applier) =>
         End(wait, ReplyLayout.Of(applier.Contract, wait.Method)!.Encode(result, []), applier.Outbox);
 
     private static void End(OutboxItem wait, ReadOnlyMemory<byte> arguments, OutboxTable table)

@@ -39,7 +39,7 @@ internal sealed record CountAttempt(long Sequence, Guid EffectId, int Number, ul
 {
     public override bool Apply(in SystemContext context)
     {
-        OutboxTable table = context.Applier.Outbox;
+        OutboxTable table = context.AppliedRing.Outbox;
         OutboxItem? effect = FindEffect(table);
         EffectControl control = effect?.Control ?? EffectControl.None;
         bool isGranted = effect is { Stop: EffectStop.None } && Number == control.Attempts + 1;
@@ -66,7 +66,7 @@ internal sealed record SaveAttempts(long Sequence, Guid EffectId, int Attempts) 
     public override bool Apply(in SystemContext context)
     {
         Invariant.Require(Attempts > 0, $"effect {Sequence} has failed {Attempts} times");
-        OutboxTable table = context.Applier.Outbox;
+        OutboxTable table = context.AppliedRing.Outbox;
         OutboxItem? effect = FindEffect(table);
         EffectControl control = effect?.Control ?? EffectControl.None;
         if (effect is null || Attempts <= control.Attempts)
@@ -91,7 +91,7 @@ internal sealed record SaveHeartbeat(long Sequence, Guid EffectId, DikeHeartbeat
 {
     public override bool Apply(in SystemContext context)
     {
-        OutboxTable table = context.Applier.Outbox;
+        OutboxTable table = context.AppliedRing.Outbox;
         if (FindEffect(table) is not { } effect)
         {
             return false;

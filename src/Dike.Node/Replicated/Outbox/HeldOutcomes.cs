@@ -13,7 +13,7 @@ internal static class HeldOutcomes
     private const long UsualWaitTicks = 5 * TimeSpan.TicksPerSecond;
 
     /// <summary>The outcomes among a key's dead letters, the one that is stuck in its inbox, and those of calls that do not get through.</summary>
-    public static HeldOutcome[] Of(string key, Applier applier)
+    public static HeldOutcome[] Of(string key, AppliedRing applier)
     {
         IEnumerable<OutboxItem> items = applier.Outbox.DeadLetters.FailedOf(key);
         if (applier.Outbox.Peek(key) is { } next && applier.LogTime - next.Since >= UsualWaitTicks)
@@ -25,7 +25,7 @@ internal static class HeldOutcomes
     }
 
     /// <summary>Null unless the item is the outcome of a call, or a workflow's timer.</summary>
-    public static HeldOutcome? In(OutboxItem item, Applier applier)
+    public static HeldOutcome? In(OutboxItem item, AppliedRing applier)
     {
         if (item.Kind == WorkKind.FailedTimer && applier.Contract.Find(item.Method)?.Name == GeneratedCommands.Timer)
         {
@@ -83,7 +83,7 @@ internal static class HeldOutcomes
         }
     }
 
-    private static string ReasonOf(OutboxItem item, Applier applier)
+    private static string ReasonOf(OutboxItem item, AppliedRing applier)
     {
         if (item.Failure is null)
         {

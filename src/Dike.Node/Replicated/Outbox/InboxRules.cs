@@ -10,7 +10,7 @@ internal static class InboxRules
 
     public static void Receive(in LogEntry entry, in SystemContext context)
     {
-        Applier applier = context.Applier;
+        AppliedRing applier = context.AppliedRing;
         OutboxTable table = applier.Outbox;
         ExpiryRules.Expire(entry.Key, entry.Holder, context);
         if (applier.IsClosed || applier.Transactions.IsLocked(entry.Key) || table.Take(entry.Key) is not { } item
@@ -34,7 +34,7 @@ internal static class InboxRules
     }
 
     /// <summary>What the item's command leaves from now on continues its chain.</summary>
-    public static void Begin(OutboxItem item, Applier applier)
+    public static void Begin(OutboxItem item, AppliedRing applier)
     {
         if (item.Kind == WorkKind.Received && applier.Tables.Level >= FeatureLevels.Background)
         {
@@ -45,7 +45,7 @@ internal static class InboxRules
     /// <summary>Tells the item's asker of its result, or its workflow of a refusal. Otherwise it makes a dead letter of a refused one.</summary>
     public static void End(OutboxItem item, StoredResult result, bool isHolder, in SystemContext context)
     {
-        Applier applier = context.Applier;
+        AppliedRing applier = context.AppliedRing;
         OutboxTable table = applier.Outbox;
         table.Cause = default;
         if (item.Ask is not null)
@@ -67,7 +67,7 @@ internal static class InboxRules
     /// <summary>A result must not reach a state that did not start its effect. It may be the only trace of a payment, so it stays.</summary>
     private static bool SetsAsideOrphan(OutboxItem item, Holder holder, in SystemContext context)
     {
-        Applier applier = context.Applier;
+        AppliedRing applier = context.AppliedRing;
         if (item.IsOrphan && applier.Tables.Level >= FeatureLevels.OwedWork)
         {
             applier.Outbox.AddDeadLetter(item, KeyDeleted);
@@ -81,13 +81,13 @@ internal static class InboxRules
     {
         if (isHolder)
         {
-            MachineContract machine = context.Applier.Contract;
+            MachineContract machine = context.AppliedRing.Contract;
             context.Outputs.FailedWork.Add(new($"{machine.Name}.{machine.Find(letter.Method)?.Name}", letter.Key, reason));
         }
     }
 
     /// <summary>Makes a dead letter of an item that must not run, or tells its asker.</summary>
-    private static bool SetsAside(OutboxItem item, Applier applier)
+    private static bool SetsAside(OutboxItem item, AppliedRing applier)
     {
         OutboxTable table = applier.Outbox;
         if (item is { Ask: not null, Method: AskNote.NoMethod })

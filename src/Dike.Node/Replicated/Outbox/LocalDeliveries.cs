@@ -10,10 +10,10 @@ namespace Dike.Node.Replicated;
 internal static class LocalDeliveries
 {
     /// <summary>Whether the messages of one ring to the other can be local.</summary>
-    public static bool Connect(Applier ring, string other) => ring.Rings.IsShared && ring.Rings.OfRing(other) is not null;
+    public static bool Connect(AppliedRing ring, string other) => ring.Rings.IsShared && ring.Rings.OfRing(other) is not null;
 
     /// <returns>The form in which a leader logs a command, or null if it is no delivery from this log.</returns>
-    public static Delivery? Plan(SystemCommand? command, Applier target) => command switch
+    public static Delivery? Plan(SystemCommand? command, AppliedRing target) => command switch
     {
         Delivery { Kind: SystemCommandKind.Messages } delivery when Connect(target, delivery.Ring) =>
             delivery with { Kind = SystemCommandKind.LocalMessages },
@@ -30,7 +30,7 @@ internal static class LocalDeliveries
         entry is { Method: TransactionPart.Tag, Arguments.Span: [(byte)SystemCommandKind.LocalMessages or (byte)SystemCommandKind.LocalResults, ..] };
 
     /// <summary>The commands that its slot can run: that of its first letter, or that of an older item of the same inbox.</summary>
-    public static IEnumerable<uint> MethodsOf(Delivery delivery, Applier target) =>
+    public static IEnumerable<uint> MethodsOf(Delivery delivery, AppliedRing target) =>
         from letter in delivery.Letters.Take(1)
         let own = letter.Ask is { IsReply: true } ask ? ask.ReplyMethod : letter.Step.Method
         from method in (uint[])[own, target.Outbox.Peek(letter.Step.Key)?.Method ?? own]
@@ -40,8 +40,8 @@ internal static class LocalDeliveries
     /// <summary>Follows the commit of the delivery, in its slot.</summary>
     public static void Complete(Delivery delivery, Holder holder, in SystemContext context)
     {
-        Invariant.Require(!delivery.HasMessages || context.Applier.Rings.IsShared, $"slot {context.At.Slot} has local messages in a log of one ring");
-        if (delivery.HasMessages && context.Applier.Rings.OfRing(delivery.Ring) is { IsClosed: false } sender)
+        Invariant.Require(!delivery.HasMessages || context.AppliedRing.Rings.IsShared, $"slot {context.At.Slot} has local messages in a log of one ring");
+        if (delivery.HasMessages && context.AppliedRing.Rings.OfRing(delivery.Ring) is { IsClosed: false } sender)
         {
             foreach (Letter letter in delivery.Letters)
             {

@@ -22,11 +22,11 @@ internal abstract record OutboxCommand(SystemCommandKind Kind) : SystemCommand(K
 
     public override StoredResult Execute(in LogEntry entry, in SystemContext context)
     {
-        int count = OutboxRules.Apply(this, context.Applier, context.At.Slot);
+        int count = OutboxRules.Apply(this, context.AppliedRing, context.At.Slot);
         return StoredResult.Done(context.At.Slot, this is OrderMessage ? EncodeCount(count) : default);
     }
 
-    public override bool Apply(in SystemContext context) => OutboxRules.Apply(this, context.Applier, context.At.Slot) > 0;
+    public override bool Apply(in SystemContext context) => OutboxRules.Apply(this, context.AppliedRing, context.At.Slot) > 0;
 }
 
 /// <summary>From the group's leader: these messages have arrived, or these effects without a result command have succeeded.</summary>

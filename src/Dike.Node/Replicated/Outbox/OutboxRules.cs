@@ -7,7 +7,7 @@ namespace Dike.Node.Replicated;
 internal static class OutboxRules
 {
     /// <returns>How many items it concerned.</returns>
-    public static int Apply(OutboxCommand message, Applier applier, Slot slot)
+    public static int Apply(OutboxCommand message, AppliedRing applier, Slot slot)
     {
         OutboxTable table = applier.Outbox;
         switch (message)
@@ -81,7 +81,7 @@ internal static class OutboxRules
         bool Matches(OutboxItem item) => item.Kind == WorkKind.Effect && item.EffectId == request.EffectId;
     }
 
-    private static int ReceiveMessages(Delivery delivery, Applier applier, Slot slot)
+    private static int ReceiveMessages(Delivery delivery, AppliedRing applier, Slot slot)
     {
         OutboxTable table = applier.Outbox;
         (long mark, int count) = (table.Head.Marks.GetValueOrDefault(delivery.Outbox), 0);
@@ -140,7 +140,7 @@ internal static class OutboxRules
         return true;
     }
 
-    private static int Obey(OutboxOrder order, Applier applier)
+    private static int Obey(OutboxOrder order, AppliedRing applier)
     {
         OutboxTable table = applier.Outbox;
         if (order.Action == OutboxAction.StopLoops)
@@ -180,7 +180,7 @@ internal static class OutboxRules
     }
 
     /// <summary>A timer that failed before its level, or comes from a backup, has no due time. The time of its failure is the closest.</summary>
-    public static OutboxItem Retried(OutboxItem dead, Applier applier)
+    public static OutboxItem Retried(OutboxItem dead, AppliedRing applier)
     {
         bool keepsDue = dead.Kind == WorkKind.FailedTimer && applier.Tables.Level >= FeatureLevels.CarriedTimes;
 
@@ -190,7 +190,7 @@ internal static class OutboxRules
         return dead with { Failure = null, Chain = null, Control = control, TimerDue = due, Refusals = null };
     }
 
-    private static void TellAsker(OutboxItem discarded, Applier applier)
+    private static void TellAsker(OutboxItem discarded, AppliedRing applier)
     {
         if (discarded.Ask is { IsReply: true })
         {

@@ -5,7 +5,7 @@ namespace Dike.Node.Replicated;
 /// <summary>Puts the reply to a request into the outbox. A request never becomes a dead letter, because a retry would make its reply false.</summary>
 internal static class ReplierRules
 {
-    public static void Answer(OutboxItem request, StoredResult result, Applier applier)
+    public static void Answer(OutboxItem request, StoredResult result, AppliedRing applier)
     {
         AskNote ask = request.Ask!;
         if (result.Status == CallStatus.Done)
@@ -31,7 +31,7 @@ internal static class ReplierRules
         }
     }
 
-    public static void Refuse(OutboxItem request, string reason, Applier applier)
+    public static void Refuse(OutboxItem request, string reason, AppliedRing applier)
     {
         string error = OutboxTable.Shorten(AskErrors.NotApplied(applier.Contract.Name, request.Ask!.Command, reason));
         Send(request, request.Ask with { Outcome = AskOutcome.Failed, Error = error }, default, applier);
@@ -47,7 +47,7 @@ internal static class ReplierRules
         }
     }
 
-    private static void Send(OutboxItem request, AskNote ask, ReadOnlyMemory<byte> value, Applier applier)
+    private static void Send(OutboxItem request, AskNote ask, ReadOnlyMemory<byte> value, AppliedRing applier)
     {
         Signature signature = applier.Contract.Find(request.Method) is { } method
             ? Signature.OfReply(Signature.Of(applier.Contract, method), ask)

@@ -12,7 +12,7 @@ internal static class WithdrawalRules
     private const string MaybeSent = "Its ring did not exist any more. The call may have been applied before that.";
 
     /// <returns>False if the call has left the outbox already.</returns>
-    public static bool Apply(WithdrawCall withdrawal, Applier applier)
+    public static bool Apply(WithdrawCall withdrawal, AppliedRing applier)
     {
         OutboxTable table = applier.Outbox;
         if (applier.IsClosed || table.Messages.Find(withdrawal.Sequence) is not { } call || call.EffectId != withdrawal.Id)
@@ -41,7 +41,7 @@ internal static class WithdrawalRules
         return true;
     }
 
-    private static void AnswerParent(OutboxItem start, AskResult outcome, Applier applier)
+    private static void AnswerParent(OutboxItem start, AskResult outcome, AppliedRing applier)
     {
         string name = GeneratedCommands.ChildStepPrefix + GeneratedCommands.IdOfStep(applier.Outbox.Head.Signatures[start.SignatureId].Machine);
         if (applier.States.Contains(start.Key) && applier.Contract.Methods.FirstOrDefault(method => method.Name == name) is { } answer)

@@ -6,7 +6,7 @@ namespace Dike.Node.Replicated;
 internal static class WorkflowDiscards
 {
     /// <summary>Call it before the items are removed, while their signatures are known.</summary>
-    public static void Tell(OutboxItem[] discarded, Applier applier)
+    public static void Tell(OutboxItem[] discarded, AppliedRing applier)
     {
         if (applier.Type.HasWorkflow && FindNotice(applier) is { } notice)
         {
@@ -18,7 +18,7 @@ internal static class WorkflowDiscards
     }
 
     /// <summary>Tells the other end of a message. The notice has no id, so it can be discarded for good if the parent's ring is gone.</summary>
-    public static void TellParent(OutboxItem item, string machine, Guid step, Applier applier)
+    public static void TellParent(OutboxItem item, string machine, Guid step, AppliedRing applier)
     {
         if (FindNotice(applier) is { } notice)
         {
@@ -28,10 +28,10 @@ internal static class WorkflowDiscards
         }
     }
 
-    private static uint? FindNotice(Applier applier) =>
+    private static uint? FindNotice(AppliedRing applier) =>
         applier.Contract.Methods.FirstOrDefault(method => method.Name == GeneratedCommands.Discarded)?.Tag;
 
-    private static void Tell(OutboxItem item, uint notice, Applier applier)
+    private static void Tell(OutboxItem item, uint notice, AppliedRing applier)
     {
         OutboxTable table = applier.Outbox;
         Signature? sent = item.Kind == WorkKind.Message && item.EffectId != Guid.Empty ? table.Head.Signatures[item.SignatureId] : null;

@@ -18,7 +18,7 @@ internal static class WorkflowRefusals
     private const long CancelPatienceTicks = TimeSpan.TicksPerMinute;
 
     /// <summary>Whether a command brings a running workflow an outcome, a timer or a cancel.</summary>
-    public static bool Continues(string command, Applier applier) => applier.Type.HasWorkflow
+    public static bool Continues(string command, AppliedRing applier) => applier.Type.HasWorkflow
         && (command is GeneratedCommands.Timer or GeneratedCommands.Discarded or GeneratedCommands.Notify or GeneratedCommands.Cancel
             || command.StartsWith(GeneratedCommands.StepPrefix, StringComparison.Ordinal));
 
@@ -30,7 +30,7 @@ internal static class WorkflowRefusals
     /// <returns>False if nothing is left to try, so that it becomes a dead letter.</returns>
     public static bool Tell(OutboxItem item, StoredResult result, in SystemContext context)
     {
-        Applier applier = context.Applier;
+        AppliedRing applier = context.AppliedRing;
         Invariant.Require(!result.KeepsChanges && item is { Ask: null, Failure: null }, $"item {item.Sequence} was not refused");
         if (HeldOutcomes.ParentOf(item, applier.Contract) is { } parent)
         {
@@ -59,7 +59,7 @@ internal static class WorkflowRefusals
     /// <summary>Moves a caller's cancel into the inbox if its first run has not committed, so that it takes effect in any case.</summary>
     public static bool TakesOverCancel(in LogEntry entry, StoredResult result, in SystemContext context)
     {
-        Applier applier = context.Applier;
+        AppliedRing applier = context.AppliedRing;
         if (!Concerns(entry.Method, entry.Key, result, context) || applier.Contract.Find(entry.Method)!.Name != GeneratedCommands.Cancel)
         {
             return false;
@@ -71,7 +71,7 @@ internal static class WorkflowRefusals
     }
 
     /// <summary>A cancel waits for the calls under way, so it must bring back their outcomes from among the dead letters.</summary>
-    public static void FollowCancel(in LogEntry entry, OutboxItem? message, Applier applier)
+    public static void FollowCancel(in LogEntry entry, OutboxItem? message, AppliedRing applier)
     {
         string? command = applier.Contract.Find(entry.Method)?.Name;
         if (command is not (GeneratedCommands.Cancel or GeneratedCommands.Notify) || applier.Tables.Level < FeatureLevels.HeardRefusals)
@@ -101,7 +101,7 @@ internal static class WorkflowRefusals
     }
 
     /// <summary>An aborted item runs again without end. After a cancel, the abort soon counts as a refusal instead.</summary>
-    public static void FollowAbort(OutboxItem item, StoredResult decision, Applier applier)
+    public static void FollowAbort(OutboxItem item, StoredResult decision, AppliedRing applier)
     {
         CommandRefusals refusals = item.Refusals ?? CommandRefusals.None;
         if (!applier.Type.HasWorkflow || applier.Tables.Level < FeatureLevels.HeardRefusals || decision.Status != CallStatus.Aborted
@@ -119,7 +119,7 @@ internal static class WorkflowRefusals
 
     private static bool Concerns(uint method, string key, StoredResult result, in SystemContext context)
     {
-        Applier applier = context.Applier;
+        AppliedRing applier = context.AppliedRing;
         if (result.KeepsChanges || !applier.Type.HasWorkflow || applier.Tables.Level < FeatureLevels.HeardRefusals
             || applier.Commands.Rules.RejectedByHandler == context.At.Slot || applier.Contract.Find(method)?.Name is not { } command)
         {
@@ -144,7 +144,7 @@ internal static class WorkflowRefusals
         }
     }
 
-    private static HeldOutcome[] FindAwaitedByCancel(string key, OutboxItem[] items, Applier applier)
+    private static HeldOutcome[] FindAwaitedByCancel(string key, OutboxItem[] items, AppliedRing applier)
     {
         HeldOutcome[] held = [.. items.Select(item => HeldOutcomes.In(item, applier)).OfType<HeldOutcome>()];
         return held.Length > 0 && applier.States.Find(key) is { } machine ? applier.Type.FindAwaitedByCancel(machine, held) : [];
@@ -158,7 +158,7 @@ internal static class WorkflowRefusals
     }
 
     /// <summary>Answers a parent that has cancelled a child whose start is a dead letter.</summary>
-    private static void RejectStarts(Guid step, OutboxItem[] letters, Applier applier)
+    private static void RejectStarts(Guid step, OutboxItem[] letters, AppliedRing applier)
     {
         foreach (OutboxItem letter in letters)
         {
@@ -170,7 +170,7 @@ internal static class WorkflowRefusals
         }
     }
 
-    private static void RejectStart(string key, WorkflowParent parent, string code, Applier applier)
+    private static void RejectStart(string key, WorkflowParent parent, string code, AppliedRing applier)
     {
         CommandRequest answer = applier.Type.AnswerParent(parent, new AskResult(parent.Step, AskOutcome.Rejected, code, NotStarted));
         var signature = Signature.Of(answer.Machine!, answer.Method);

@@ -7,9 +7,9 @@ namespace Dike.Node.Replicated;
 internal static class ProcedureErasures
 {
     /// <summary>Follows an erasure in <paramref name="ring"/>, which has cleared that ring's own results.</summary>
-    public static void ClearResults(Applier ring, ulong tag)
+    public static void ClearResults(AppliedRing ring, ulong tag)
     {
-        foreach (Applier user in UsersOf(ring).Where(user => user != ring && !user.IsClosed))
+        foreach (AppliedRing user in UsersOf(ring).Where(user => user != ring && !user.IsClosed))
         {
             user.Join(new Occasion(default, 0, ring.Applied + 1, ring.LogTime));
             Invariant.Require(user.States.Applying == ring.States.Applying, $"ring '{user.Description.Ring}' is not in the slot of an erasure");
@@ -18,14 +18,14 @@ internal static class ProcedureErasures
     }
 
     /// <summary>Whether a retry could run a procedure on any key of the ring, so that the ring must remember all its erased keys.</summary>
-    public static bool HasDeadLetterFor(Applier ring) => UsersOf(ring).Any(user => HasDeadLetter(user.Tables));
+    public static bool HasDeadLetterFor(AppliedRing ring) => UsersOf(ring).Any(user => HasDeadLetter(user.Tables));
 
     /// <summary>Whether the ring has the dead letter of a procedure. Its arguments may be for any key, so it holds up a purge.</summary>
     public static bool HasDeadLetter(RecordTable table) =>
         table.Level >= FeatureLevels.ErasureInProcedures && table.Outbox.DeadLetters.All.Any(letter => RunsProcedure(letter, table.Type.Contract));
 
     /// <summary>The text for the dead letter of a refused timer or message. That of a procedure has no words of a handler.</summary>
-    public static string TextOfLetter(string reason, StoredResult result, HeldCommand command, Applier applier)
+    public static string TextOfLetter(string reason, StoredResult result, HeldCommand command, AppliedRing applier)
     {
         if (applier.Contract.FindProcedure(command.Method) is null || applier.Commands.Procedures.RefusalAt(result.Slot) is not { } refusal)
         {
@@ -41,7 +41,7 @@ internal static class ProcedureErasures
         letter.Kind is WorkKind.Received or WorkKind.FailedTimer && machine.FindProcedure(letter.Method) is not null;
 
     /// <summary>The rings of this log with a writing procedure that uses the ring. Builds of one revision can differ in read-only ones.</summary>
-    private static IEnumerable<Applier> UsersOf(Applier ring) => ring.Tables.Level < FeatureLevels.ErasureInProcedures
+    private static IEnumerable<AppliedRing> UsersOf(AppliedRing ring) => ring.Tables.Level < FeatureLevels.ErasureInProcedures
         ? []
         : ring.Rings.All.Where(user => !user.IsAway && Uses(user.Contract, ring.Contract) && ProcedureReach.FindRing(user, ring.Contract) == ring);
 

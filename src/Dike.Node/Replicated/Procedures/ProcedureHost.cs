@@ -9,7 +9,7 @@ namespace Dike.Node.Replicated;
 /// Turns what a procedure's code asks for into steps, within the limits. That code can catch any exception, so the host remembers why the
 /// procedure has ended, and refuses all further calls. Owned by the <see cref="ProcedureRunner"/>.
 /// </summary>
-internal sealed class ProcedureHost(Applier applier, StepRunner steps, IHandlerNotes? notes) : IProcedureHost, IProcedureIndexes
+internal sealed class ProcedureHost(AppliedRing applier, StepRunner steps, IHandlerNotes? notes) : IProcedureHost, IProcedureIndexes
 {
     private const int KeptBytes = 64 << 10;
 
@@ -124,7 +124,7 @@ internal sealed class ProcedureHost(Applier applier, StepRunner steps, IHandlerN
     {
         for (int place = 0; place < steps.Rings.Count; place++)
         {
-            if (steps.Rings[place].Applier.Contract == machine)
+            if (steps.Rings[place].AppliedRing.Contract == machine)
             {
                 return steps.Rings[place];
             }
@@ -164,7 +164,7 @@ internal sealed class ProcedureHost(Applier applier, StepRunner steps, IHandlerN
     }
 
     private bool Exists(RingSteps ring, string key) =>
-        steps.TryVisit(ring, key) && ring.Applier.States.Contains(key) && !ring.Applier.IsGone(key, ring.At.LogTime);
+        steps.TryVisit(ring, key) && ring.AppliedRing.States.Contains(key) && !ring.AppliedRing.IsGone(key, ring.At.LogTime);
 
     /// <summary>It walks all entries even where counts of pages or a filter would do, so that the limit is the same in memory and on disk.</summary>
     /// <returns>The number of matches.</returns>
@@ -183,7 +183,7 @@ internal sealed class ProcedureHost(Applier applier, StepRunner steps, IHandlerN
             }
         }
 
-        var matches = new IndexMatches(index, range, ring.Applier, ring.At.LogTime);
+        var matches = new IndexMatches(index, range, ring.AppliedRing, ring.At.LogTime);
         long count = 0;
         foreach (IndexMatch match in TryCharge(matches.Ranges.Count - 1) ? matches.Ranges.Read(range) : [])
         {

@@ -11,7 +11,7 @@ internal static class ProcedureIndexes
     /// <returns>Null if that has stopped the steps.</returns>
     public static LocalIndex? Open(StepRunner steps, RingSteps ring, IndexRange range)
     {
-        Applier applier = ring.Applier;
+        AppliedRing applier = ring.AppliedRing;
         if (applier.Transactions.HasLocks(onlyInDoubt: steps.IsReading))
         {
             steps.Wait(new Obstacle(ObstacleKind.LockedRing, applier));

@@ -4,9 +4,9 @@ namespace Dike.Node.Replicated;
 internal static class ProcedureReach
 {
     /// <summary>The procedure's ring for its own class, and otherwise the class's default ring. Null unless all its keys are in this log.</summary>
-    public static Applier? FindRing(Applier own, MachineContract machine)
+    public static AppliedRing? FindRing(AppliedRing own, MachineContract machine)
     {
-        Applier? ring = machine == own.Contract ? own : own.Rings.OfRing(machine.Name);
+        AppliedRing? ring = machine == own.Contract ? own : own.Rings.OfRing(machine.Name);
         return ring is { Description.Partitions: 1 } && ring.Contract == machine && own.Description.Partitions == 1 ? ring : null;
     }
 }

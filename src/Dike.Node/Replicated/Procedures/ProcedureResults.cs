@@ -31,7 +31,7 @@ internal static class ProcedureResults
     public static string NotJoined(string machine) =>
         $"its procedure uses '{machine}', whose ring is not in this log. Register that class on all nodes, with one partition; see 'dike status'";
 
-    public static string Closed(Applier ring) => $"it needs the ring '{ring.Description.Ring}', and there {ring.ClosedReason}";
+    public static string Closed(AppliedRing ring) => $"it needs the ring '{ring.Description.Ring}', and there {ring.ClosedReason}";
 
     public static StoredResult TooEarly(Slot slot) => StoredResult.TooEarly(slot) with
     {

@@ -8,7 +8,7 @@ namespace Dike.Node.Replicated;
 internal sealed class ProcedureRunner
 #pragma warning restore CA1001
 {
-    private readonly Applier _applier;
+    private readonly AppliedRing _applier;
     private readonly StepRunner _steps;
     private readonly ProcedureHost _host;
     private readonly MachineCallScratch _scratch;
@@ -18,7 +18,7 @@ internal sealed class ProcedureRunner
     private Occasion _at;
     private ProcedureRefusal? _refusal;
 
-    public ProcedureRunner(Applier applier, StepRunner steps, IHandlerNotes? notes)
+    public ProcedureRunner(AppliedRing applier, StepRunner steps, IHandlerNotes? notes)
     {
         _applier = applier;
         _steps = steps;

@@ -19,7 +19,7 @@ internal sealed class StateHash(int level = 0)
     public int Level => level;
 
     /// <summary>The hash of a state that is there as a whole.</summary>
-    public static UInt128 Compute(Applier applier)
+    public static UInt128 Compute(AppliedRing applier)
     {
         StateHash hash = Save(applier, new ContentWriter(cutter: null), out IEnumerator<bool> steps);
         while (steps.MoveNext())
@@ -31,7 +31,7 @@ internal sealed class StateHash(int level = 0)
             StateRecords.HashOnDisk(applier.States, disk, hash);
         }
 
-        foreach (Applier ring in applier.Ring is null ? applier.Rings.Hosted : [])
+        foreach (AppliedRing ring in applier.Ring is null ? applier.Rings.Hosted : [])
         {
             hash.Add(OfRing(ring.Ring!, Compute(ring)));
         }
@@ -54,7 +54,7 @@ internal sealed class StateHash(int level = 0)
     /// Captures all records, which the <paramref name="steps"/> then write and hash. If <paramref name="content"/> is stored, the keys' records
     /// are left to the caller.
     /// </summary>
-    public static StateHash Save(Applier applier, ContentWriter content, out IEnumerator<bool> steps)
+    public static StateHash Save(AppliedRing applier, ContentWriter content, out IEnumerator<bool> steps)
     {
         var hash = new StateHash(applier.Tables.Level);
         hash.Append(applier.LogTime);

@@ -8,7 +8,7 @@ namespace Dike.Node.Replicated;
 /// The change sets in the decided log after the applied slot. They bring the migrated state of another build past commands that this build may not
 /// run. The journal holds them like any entry, so after a crash the snapshot and the log give that state again.
 /// </summary>
-internal sealed class LoggedSets(Applier applier)
+internal sealed class LoggedSets(AppliedRing applier)
 {
     /// <summary>Small, because a migration is user code, and the replica's votes wait while it runs.</summary>
     private const int SliceBytes = 2 << 10;

@@ -7,7 +7,7 @@ namespace Dike.Node.Replicated;
 /// The rule of deploys: a slot is applied only by code that behaves like the code it was logged under. It looks ahead in the decided log,
 /// because a switch also decides what becomes of the commands since its base.
 /// </summary>
-internal sealed class RevisionGate(Applier applier)
+internal sealed class RevisionGate(AppliedRing applier)
 {
     private readonly List<(Slot Slot, RevisionChange Change)> _ahead = [];
 
@@ -144,7 +144,7 @@ internal sealed class RevisionGate(Applier applier)
         return batch with { Payload = BatchCodec.Encode(decoded.Header, entries) };
     }
 
-    private static CallMigration? MigrationOf(Applier? ring, Revision writer) =>
+    private static CallMigration? MigrationOf(AppliedRing? ring, Revision writer) =>
         ring is { IsAway: false } && writer.Find(ring.Contract.Name) is { } logged ? CallMigration.From(logged.Revision.Schema, ring.Type) : null;
 
     private static bool Keeps(CallMigration calls, TransactionPart part) => part.Steps.All(step =>

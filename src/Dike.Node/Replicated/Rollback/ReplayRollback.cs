@@ -4,7 +4,7 @@ using Dike.Workflows;
 namespace Dike.Node.Replicated;
 
 /// <summary>For <see cref="UndoKind.Replay"/>. It imports the machine's undo point, and runs the commands since then again.</summary>
-internal class ReplayRollback(Applier applier, HandlerInvoker handler, UndoPoints points, bool checksState) : KeyRollback(checksState)
+internal class ReplayRollback(AppliedRing applier, HandlerInvoker handler, UndoPoints points, bool checksState) : KeyRollback(checksState)
 {
     protected UndoPoints Points => points;
 

@@ -8,7 +8,7 @@ internal sealed class Rollbacks
     private readonly ExportRollback _export;
     private readonly CollectionRollback? _collections;
 
-    public Rollbacks(Applier applier, HandlerInvoker handler, UndoPoints points, IHandlerNotes? notes)
+    public Rollbacks(AppliedRing applier, HandlerInvoker handler, UndoPoints points, IHandlerNotes? notes)
     {
         _fields = new FieldRollback(handler, points);
         _replay = new ReplayRollback(applier, handler, points, checksState: false);

@@ -21,8 +21,8 @@ internal sealed record LapseTicket(long Slot, CommandId CommandId) : SystemComma
 
     public override bool Apply(in SystemContext context)
     {
-        RecordTable table = context.Applier.Tables;
-        if (context.Applier.IsClosed || !table.Sessions.IsOpenTicket(Slot, CommandId))
+        RecordTable table = context.AppliedRing.Tables;
+        if (context.AppliedRing.IsClosed || !table.Sessions.IsOpenTicket(Slot, CommandId))
         {
             return false;
         }

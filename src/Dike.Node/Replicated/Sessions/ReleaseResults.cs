@@ -16,7 +16,7 @@ internal sealed record ReleaseResults(ImmutableArray<SessionRelease> Releases) :
 
     public override StoredResult Execute(in LogEntry entry, in SystemContext context)
     {
-        RecordTable tables = context.Applier.Tables;
+        RecordTable tables = context.AppliedRing.Tables;
         Invariant.Require(tables.Level >= Level, $"a release at level {tables.Level}");
         foreach (SessionRelease release in Releases)
         {

@@ -3,7 +3,7 @@ using Dike.Paxos;
 namespace Dike.Node.Replicated;
 
 /// <summary>The sections before the records, as they are at one slot. A snapshot and a change set both begin with them.</summary>
-internal sealed class ContentStart(Applier applier, int group, string machine, long bytesSinceDue)
+internal sealed class ContentStart(AppliedRing applier, int group, string machine, long bytesSinceDue)
 {
     private readonly Slot _slot = applier.Applied;
     private readonly LogConfiguration _configuration = applier.Configuration;

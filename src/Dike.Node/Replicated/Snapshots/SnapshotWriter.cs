@@ -24,7 +24,7 @@ internal sealed class SnapshotWriter
     private readonly TableWriter[] _tables;
 
     /// <summary>For a hosted ring's applier, it writes that ring alone, as if it had a log of its own.</summary>
-    public SnapshotWriter(Applier applier, int group, string machine, long bytesSinceDue, int blockBytes)
+    public SnapshotWriter(AppliedRing applier, int group, string machine, long bytesSinceDue, int blockBytes)
     {
         _slot = applier.Applied;
         _configuration = applier.Configuration;

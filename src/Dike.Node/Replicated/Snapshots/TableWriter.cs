@@ -26,7 +26,7 @@ internal sealed class TableWriter
     private ReadOnlyMemory<byte> _summary;
 
     /// <summary>Captures the state. Nothing goes to the cutter yet, because the content of other rings may come first.</summary>
-    public TableWriter(Applier applier, ContentStart start, BlockCutter cutter)
+    public TableWriter(AppliedRing applier, ContentStart start, BlockCutter cutter)
     {
         Slot slot = applier.Applied;
         _machine = applier.Contract;

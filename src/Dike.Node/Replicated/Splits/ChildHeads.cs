@@ -21,7 +21,7 @@ internal sealed class ChildHeads(SplitPlan plan)
     /// <summary>The slot that the children have reached.</summary>
     public Slot Slot => new(Seal?.Slot ?? _header.Slot);
 
-    /// <inheritdoc cref="SealRules.MayHaveLostEvents(Applier)"/>
+    /// <inheritdoc cref="SealRules.MayHaveLostEvents(AppliedRing)"/>
     public bool MayHaveLostEvents => Seal?.MayHaveLostEvents ?? SealRules.MayHaveLostEvents(_header.Configuration, _lineage);
 
     public static bool Rewrites(SnapshotSection section) =>

@@ -29,7 +29,7 @@ internal sealed record SealGroup(long Split, long After, long Index) : SealComma
 {
     public override bool Apply(in SystemContext context)
     {
-        Applier applier = context.Applier;
+        AppliedRing applier = context.AppliedRing;
         if (applier.Ring is null && context.At.Slot.Value != After + 1)
         {
             return false;
@@ -60,12 +60,12 @@ internal sealed record UnsealGroup(long Split) : SealCommand(SystemCommandKind.U
 {
     public override bool Apply(in SystemContext context)
     {
-        if (context.Applier.Tables.Seal?.Split != Split)
+        if (context.AppliedRing.Tables.Seal?.Split != Split)
         {
             return false;
         }
 
-        context.Applier.Tables.Seal = null;
+        context.AppliedRing.Tables.Seal = null;
         return true;
     }
 

@@ -13,7 +13,7 @@ internal static class SealRules
     public static bool IsDrained(RecordTable tables) => tables.Transactions.IsIdle && tables.Outbox.Messages.Count == 0;
 
     /// <summary>Whether the group or an ancestor was recovered by force.</summary>
-    public static bool MayHaveLostEvents(Applier applier) => MayHaveLostEvents(applier.Configuration.Id, applier.Tables.Lineage);
+    public static bool MayHaveLostEvents(AppliedRing applier) => MayHaveLostEvents(applier.Configuration.Id, applier.Tables.Lineage);
 
     public static bool MayHaveLostEvents(ConfigurationId configuration, Lineage? lineage) =>
         LogHistory.RecoveriesIn(configuration.Value) > 0 || lineage is { MayHaveLostEvents: true };
@@ -22,7 +22,7 @@ internal static class SealRules
     /// <returns>False if the entry is applied as usual instead.</returns>
     public static bool TryPass(in LogEntry entry, in SystemContext context)
     {
-        Applier applier = context.Applier;
+        AppliedRing applier = context.AppliedRing;
         switch (entry.Kind)
         {
             case LogEntryKind.StateCheck or LogEntryKind.TakeSnapshot:
@@ -49,7 +49,7 @@ internal static class SealRules
     /// <summary>The abort of a transaction's part that was planned for an ancestor, and has keys of this group's siblings; or null.</summary>
     public static StoredResult? RefuseForeignKeys(SystemCommand command, in SystemContext context)
     {
-        if (context.Applier.Tables.Lineage is not { } lineage || command is not TransactionMessage)
+        if (context.AppliedRing.Tables.Lineage is not { } lineage || command is not TransactionMessage)
         {
             return null;
         }
@@ -58,7 +58,7 @@ internal static class SealRules
         {
             if (!lineage.Holds(step.Key))
             {
-                string reason = $"ring '{context.Applier.Description.Ring}' was split after it was planned";
+                string reason = $"ring '{context.AppliedRing.Description.Ring}' was split after it was planned";
                 return StoredResult.Aborted(context.At.Slot, reason) with { Code = CallResult.SplitCode };
             }
         }

@@ -15,7 +15,7 @@ internal readonly record struct SplitPlace(int First, int Children, int Partitio
     private const int MarkBytes = 64;
 
     /// <summary>An estimate of the memory that the records take which go to <see cref="All"/> children. Not replicated.</summary>
-    public static long SharedBytes(Applier parent)
+    public static long SharedBytes(AppliedRing parent)
     {
         RecordTable table = parent.Tables;
         IdempotencyTable results = table.Sessions.Idempotency;

@@ -18,7 +18,7 @@ internal enum ObstacleKind
 /// <summary>Why steps cannot run now. They leave no trace, and may run again later.</summary>
 /// <param name="Kind">What is in the way.</param>
 /// <param name="Ring">Where.</param>
-internal sealed record Obstacle(ObstacleKind Kind, Applier Ring)
+internal sealed record Obstacle(ObstacleKind Kind, AppliedRing Ring)
 {
     /// <summary>The locked key, or empty.</summary>
     public string Key { get; init; } = "";

@@ -11,7 +11,7 @@ namespace Dike.Node.Replicated;
 /// One ring's share of a <see cref="StepRunner"/>'s work. It runs commands in place, so that queries, look-ups and claims see their changes, and
 /// keeps what each key was before. Empty between entries.
 /// </summary>
-internal sealed class RingSteps(Applier applier, CommandRunner runner)
+internal sealed class RingSteps(AppliedRing applier, CommandRunner runner)
 {
     /// <summary>One large procedure must not hold memory for good, or make each later one clear a large table.</summary>
     private const int KeptKeys = 256;
@@ -28,7 +28,7 @@ internal sealed class RingSteps(Applier applier, CommandRunner runner)
     private int _timersSet;
     private int _warnings;
 
-    public Applier Applier => applier;
+    public AppliedRing AppliedRing => applier;
 
     public ref readonly Occasion At => ref _at;
 
@@ -61,7 +61,7 @@ internal sealed class RingSteps(Applier applier, CommandRunner runner)
         if (applier.Expiry?.HasDueTimer(key, _at.LogTime) == true && !HasChanged(key))
         {
             CommandId[] promised = [.. runner.Handler.Tickets.Promised];
-            ExpiryRules.Expire(key, holder, context with { Applier = applier, At = _at, Waiter = null }, number);
+            ExpiryRules.Expire(key, holder, context with { AppliedRing = applier, At = _at, Waiter = null }, number);
             runner.Handler.Tickets.Promised.UnionWith(promised);
         }
     }
@@ -308,7 +308,7 @@ internal sealed class RingSteps(Applier applier, CommandRunner runner)
         ref KeyUndo undo = ref UndoOf(entry.Key, out _);
         ImmutableArray<UniqueValue> earlier = undo.Unique?.Gained ?? [];
         object?[]? members = _type.ReadUniqueMembers(_states.Find(entry.Key));
-        undo.Unique = UniqueChanges.Between(_type.Contract.UniqueRules, Applier.Tables.Level, entry.Key, undo.UniqueMembers, members);
+        undo.Unique = UniqueChanges.Between(_type.Contract.UniqueRules, AppliedRing.Tables.Level, entry.Key, undo.UniqueMembers, members);
         foreach (UniqueValue gain in undo.Unique.Gained)
         {
             if (!earlier.Contains(gain))

@@ -12,16 +12,16 @@ namespace Dike.Node.Replicated;
 /// Between <see cref="Begin"/> and <see cref="End"/>, the first step that cannot succeed leaves a <see cref="Refusal"/> or an
 /// <see cref="Obstacle"/>, and no further one may run. Owned by the <see cref="CommandApplier"/> of the entry's ring.
 /// </summary>
-internal sealed class StepRunner(Applier applier)
+internal sealed class StepRunner(AppliedRing applier)
 {
     /// <summary>One large procedure must not hold memory for good.</summary>
     private const int KeptSteps = 1_024;
 
     private readonly List<RingSteps> _rings = [];
-    private readonly List<(Applier Ring, string Key, MethodContract? Method)> _visits = [];
-    private readonly List<(Applier Ring, uint Method, CommandOutput Output)> _outputs = [];
+    private readonly List<(AppliedRing Ring, string Key, MethodContract? Method)> _visits = [];
+    private readonly List<(AppliedRing Ring, uint Method, CommandOutput Output)> _outputs = [];
     private readonly List<ReplyWork> _replies = [];
-    private readonly List<(Applier Ring, HandlerLog Log)> _logs = [];
+    private readonly List<(AppliedRing Ring, HandlerLog Log)> _logs = [];
     private SystemContext _context;
     private CommandId _commandId;
     private Holder _holder;
@@ -83,7 +83,7 @@ internal sealed class StepRunner(Applier applier)
 
     /// <summary>Has a ring of this log take part.</summary>
     /// <returns>Null if it is closed.</returns>
-    public RingSteps? Enter(Applier ring)
+    public RingSteps? Enter(AppliedRing ring)
     {
         RingSteps steps = ring.Commands.RingSteps;
         if (_rings.Contains(steps))
@@ -117,21 +117,21 @@ internal sealed class StepRunner(Applier applier)
     public bool TryVisit(RingSteps ring, string key, MethodContract? method = null)
     {
         Invariant.Require(!HasStopped && !_isCommitted, $"a step of slot {Slot} follows the last one");
-        TransactionTable locks = ring.Applier.Transactions;
+        TransactionTable locks = ring.AppliedRing.Transactions;
         if (locks.IsLocked(key) && (!IsReading || locks.HolderOf(key)!.IsInDoubt))
         {
-            Wait(new Obstacle(ObstacleKind.LockedKey, ring.Applier) { Key = key });
+            Wait(new Obstacle(ObstacleKind.LockedKey, ring.AppliedRing) { Key = key });
             return false;
         }
 
-        _visits.Add((ring.Applier, key, method));
+        _visits.Add((ring.AppliedRing, key, method));
         return true;
     }
 
     /// <inheritdoc cref="RingSteps.Expire"/>
     public void Expire(RingSteps ring, string key)
     {
-        if (ring.Applier.Expiry is not null && !IsReading)
+        if (ring.AppliedRing.Expiry is not null && !IsReading)
         {
             ring.Expire(key, ++_commands, _holder, _context);
         }
@@ -159,14 +159,14 @@ internal sealed class StepRunner(Applier applier)
 
         if (result.TakeError() is { } thrown && _isHolder)
         {
-            var failed = new FailedHandler(ring.Applier.Contract, method.Tag, key, Slot, thrown);
-            OutputsOf(ring.Applier).FailedHandlers.Add(failed with { Trace = applier.TraceOf(_commandId) });
+            var failed = new FailedHandler(ring.AppliedRing.Contract, method.Tag, key, Slot, thrown);
+            OutputsOf(ring.AppliedRing).FailedHandlers.Add(failed with { Trace = applier.TraceOf(_commandId) });
         }
 
         IsRejectedByHandler |= method.IsQuery && result is { Status: CallStatus.Rejected, IsNotFound: false };
-        Count(ring.Applier, key, method, result.Status);
-        RefusedCall = $"{ring.Applier.Contract.Name}.{method.Name}";
-        Refuse(result, ring.Applier.Contract, method.Tag, key);
+        Count(ring.AppliedRing, key, method, result.Status);
+        RefusedCall = $"{ring.AppliedRing.Contract.Name}.{method.Name}";
+        Refuse(result, ring.AppliedRing.Contract, method.Tag, key);
         return null;
     }
 
@@ -206,18 +206,18 @@ internal sealed class StepRunner(Applier applier)
 
         _isCommitted = true;
         _rings.ForEach(static ring => ring.Keep());
-        foreach ((Applier ring, uint method, CommandOutput output) in _outputs)
+        foreach ((AppliedRing ring, uint method, CommandOutput output) in _outputs)
         {
             Commit(ring, method, output);
         }
 
         _context.Outputs.Replies.AddRange(_replies);
-        foreach ((Applier ring, HandlerLog log) in _logs)
+        foreach ((AppliedRing ring, HandlerLog log) in _logs)
         {
             OutputsOf(ring).Logs.Add(log);
         }
 
-        foreach ((Applier ring, string key, MethodContract? method) in _visits)
+        foreach ((AppliedRing ring, string key, MethodContract? method) in _visits)
         {
             Count(ring, key, method, CallStatus.Done);
             if (method is { Name: GeneratedCommands.Cancel } && ring.Type.HasWorkflow)
@@ -235,14 +235,14 @@ internal sealed class StepRunner(Applier applier)
         Span<ulong> tags = _visits.Count < 64 ? stackalloc ulong[_visits.Count + _rings.Count + 1] : new ulong[_visits.Count + _rings.Count + 1];
         int count = 0;
         tags[count++] = KeyTag.Of(applier.Description.Ring, key);
-        foreach ((Applier ring, string visited, _) in _visits)
+        foreach ((AppliedRing ring, string visited, _) in _visits)
         {
             tags[count++] = KeyTag.Of(ring.Description.Ring, visited);
         }
 
         foreach (RingSteps ring in _rings)
         {
-            tags[count++] = ring.Applier == applier ? tags[0] : KeyTag.OfRing(ring.Applier.Description.Ring);
+            tags[count++] = ring.AppliedRing == applier ? tags[0] : KeyTag.OfRing(ring.AppliedRing.Description.Ring);
         }
 
         tags.Sort();
@@ -318,13 +318,13 @@ internal sealed class StepRunner(Applier applier)
 
         if (_isHolder && outcome.Tail is { Then.Length: > 0 } tail)
         {
-            var reply = new ReplyWork(_commandId, key, ring.Applier.Contract.Name, null, tail);
+            var reply = new ReplyWork(_commandId, key, ring.AppliedRing.Contract.Name, null, tail);
             (outcome.Result.KeepsChanges ? _replies : _context.Outputs.Replies).Add(reply);
         }
 
         if (!ReferenceEquals(outcome.Output, CommandOutput.None))
         {
-            _outputs.Add((ring.Applier, method.Tag, outcome.Output));
+            _outputs.Add((ring.AppliedRing, method.Tag, outcome.Output));
             OutputBytes += outcome.Output.Timers.Sum(timer => (long)timer.Arguments.Length);
             OutputBytes += outcome.Output.Drafts.Sum(draft => (long)draft.Item.Arguments.Length);
         }
@@ -343,18 +343,18 @@ internal sealed class StepRunner(Applier applier)
         HandlerLog log = lines with { Trace = applier.TraceOf(_commandId) };
         if (result.KeepsChanges)
         {
-            _logs.Add((ring.Applier, log));
+            _logs.Add((ring.AppliedRing, log));
         }
         else
         {
-            OutputsOf(ring.Applier).Logs.Add(log);
+            OutputsOf(ring.AppliedRing).Logs.Add(log);
         }
     }
 
     /// <summary>The node logs what a step has done under the name of that step's ring.</summary>
-    private ApplyOutputs OutputsOf(Applier ring) => ring.Ring is { } hosted ? _context.Outputs.Of(hosted.Group) : _context.Outputs;
+    private ApplyOutputs OutputsOf(AppliedRing ring) => ring.Ring is { } hosted ? _context.Outputs.Of(hosted.Group) : _context.Outputs;
 
-    private void Commit(Applier ring, uint method, CommandOutput output)
+    private void Commit(AppliedRing ring, uint method, CommandOutput output)
     {
         applier.Chain.Advance(Slot, Admission.Execute, null, output);
 
@@ -370,7 +370,7 @@ internal sealed class StepRunner(Applier applier)
         }
     }
 
-    private void Count(Applier ring, string key, MethodContract? method, CallStatus status)
+    private void Count(AppliedRing ring, string key, MethodContract? method, CallStatus status)
     {
         if (_isHolder && method is not null)
         {

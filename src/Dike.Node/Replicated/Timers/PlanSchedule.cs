@@ -20,7 +20,7 @@ internal sealed record PlanSchedule(TimerId Schedule, long Next) : SystemCommand
 
     public override bool Apply(in SystemContext context)
     {
-        TimerTable table = context.Applier.Timers;
+        TimerTable table = context.AppliedRing.Timers;
         if (table.Find(Schedule) is not { PlansAfter: > 0 } schedule)
         {
             return false;

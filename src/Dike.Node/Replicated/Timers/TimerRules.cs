@@ -10,7 +10,7 @@ internal static class TimerRules
 {
     public static void Fire(in LogEntry entry, in SystemContext context)
     {
-        Applier applier = context.Applier;
+        AppliedRing applier = context.AppliedRing;
         Slot slot = context.At.Slot;
         if (applier.Expiry is { } expiry && applier.Timers.Find(entry.Timer) is { } named && named.Method != expiry.Method)
         {
@@ -60,30 +60,30 @@ internal static class TimerRules
     }
 
     /// <summary>Whether it runs again after a failure: a schedule does, and so does a key's expiry.</summary>
-    public static bool Repeats(PendingTimer timer, Applier applier) => timer.Every is not null || timer.Method == applier.Expiry?.Method;
+    public static bool Repeats(PendingTimer timer, AppliedRing applier) => timer.Every is not null || timer.Method == applier.Expiry?.Method;
 
     /// <summary>That is no decision of the machine, so it leaves a dead letter, as it does where a leader claims the value.</summary>
     private static bool HasMetTakenValue(StoredResult result, in SystemContext context) =>
         result is { Status: CallStatus.Rejected, Code: UniqueContract.TakenCode }
-        && context.Applier.Commands.Rules.RejectedByHandler != context.At.Slot;
+        && context.AppliedRing.Commands.Rules.RejectedByHandler != context.At.Slot;
 
     /// <summary>An origin for a schedule from before its level, which may run for years. No command has a negative index.</summary>
-    private static IdSecret? Adopt(in SystemContext context) => context.Applier.Tables.Level >= FeatureLevels.Origins
+    private static IdSecret? Adopt(in SystemContext context) => context.AppliedRing.Tables.Level >= FeatureLevels.Origins
         ? context.At.Header.Secret?.FreshOrigin(context.At.Header.Seed, -context.At.Slot.Value)
         : null;
 
     private static OutboxItem ItemOf(PendingTimer timer, in SystemContext context) =>
         new(WorkKind.FailedTimer, timer.Key, timer.Method, timer.Arguments)
         {
-            Source = ((ulong)context.Applier.Description.Group.Value ^ context.At.Header.TimerSalt, context.At.Slot.Value),
-            TimerDue = context.Applier.Tables.Level >= FeatureLevels.CarriedTimes ? timer.Id.Due : null,
+            Source = ((ulong)context.AppliedRing.Description.Group.Value ^ context.At.Header.TimerSalt, context.At.Slot.Value),
+            TimerDue = context.AppliedRing.Tables.Level >= FeatureLevels.CarriedTimes ? timer.Id.Due : null,
             IdOrigin = timer.OriginOfRun(),
         };
 
     /// <summary>Whether a rule of the group has rejected the timer's command, and neither its code nor an operator's skip.</summary>
     private static bool IsRejectedByGroup(PendingTimer timer, StoredResult result, in SystemContext context)
     {
-        Applier applier = context.Applier;
+        AppliedRing applier = context.AppliedRing;
         Slot slot = context.At.Slot;
         if (result.Status != CallStatus.Rejected || applier.Tables.Level < FeatureLevels.OwedWork || applier.Skipped.Contains(slot))
         {
@@ -98,7 +98,7 @@ internal static class TimerRules
     /// <summary>A handler's rejection is the machine's own decision, so it leaves no dead letter.</summary>
     private static void Fail(PendingTimer timer, StoredResult result, bool isHolder, in SystemContext context)
     {
-        Applier applier = context.Applier;
+        AppliedRing applier = context.AppliedRing;
         string reason = $"{result.Status}: {result.Code}: {result.LocalMessage ?? result.Message}";
         bool hasThrown = result.Status == CallStatus.Failed && applier.Tables.Level >= FeatureLevels.Background;
         bool isKept = hasThrown || IsRejectedByGroup(timer, result, context);

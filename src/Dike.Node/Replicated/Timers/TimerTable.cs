@@ -10,7 +10,7 @@ namespace Dike.Node.Replicated;
 
 /// <summary>
 /// The timers of a group whose commands have not run yet. Replicated state, changed only while an entry is applied: no clock ends a timer here, but an entry of the log that names
-/// it, so that all replicas run its command at one slot, once. Owned by the <see cref="Applier"/>.
+/// it, so that all replicas run its command at one slot, once. Owned by the <see cref="AppliedRing"/>.
 /// </summary>
 internal sealed class TimerTable
 {

@@ -7,7 +7,7 @@ namespace Dike.Node.Replicated;
 internal static class LocalCommits
 {
     /// <returns>What the entry comes to for now.</returns>
-    public static StoredResult Prepare(in LogEntry entry, StoredResult result, TransactionEffects effects, in Occasion at, Applier applier)
+    public static StoredResult Prepare(in LogEntry entry, StoredResult result, TransactionEffects effects, in Occasion at, AppliedRing applier)
     {
         if (applier.Tables.Level < FeatureLevels.UniqueRules)
         {
@@ -43,7 +43,7 @@ internal static class LocalCommits
     /// <summary>Ends a transaction that has left the table.</summary>
     public static void Decide(PreparedTransaction transaction, StoredResult decision, in SystemContext context)
     {
-        Applier applier = context.Applier;
+        AppliedRing applier = context.AppliedRing;
         (StoredResult ready, long sequence) = transaction.Local!;
         OutboxItem? item = applier.Outbox.Inbox.Find(sequence);
         bool commits = decision.Status == CallStatus.Done;

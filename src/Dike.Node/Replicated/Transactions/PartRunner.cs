@@ -14,7 +14,7 @@ namespace Dike.Node.Replicated;
 /// </summary>
 /// <param name="applier">The group's state.</param>
 /// <param name="runner">Runs handlers.</param>
-internal sealed class PartRunner(Applier applier, CommandRunner runner)
+internal sealed class PartRunner(AppliedRing applier, CommandRunner runner)
 {
     private readonly SortedList<string, KeyChange> _changes = new(StringComparer.Ordinal);
     private readonly List<ReplyWork> _replies = [];

@@ -8,14 +8,14 @@ namespace Dike.Node.Replicated;
 internal static class SingleEntryCommits
 {
     /// <summary>The ring of a part, if it is open and has all its keys in this log.</summary>
-    public static Applier? FindRing(Applier own, GroupAddress address) =>
+    public static AppliedRing? FindRing(AppliedRing own, GroupAddress address) =>
         own.Rings.OfRing(address.Ring) is { Description.Partitions: 1, IsClosed: false } ring && ring.Contract.Name == address.Machine ? ring : null;
 
     /// <returns>What it comes to. Null if it has left no trace, and must take the ordered path.</returns>
     /// <exception cref="GroupHaltedException">As for any command.</exception>
     public static StoredResult? TryRun(BeginTransaction begin, in LogEntry entry, in SystemContext context)
     {
-        Applier applier = context.Applier;
+        AppliedRing applier = context.AppliedRing;
         var wait = WaitId.OfWaiter(context.Waiter?.Slot ?? context.At.Slot);
         if (!CanRun(begin, context))
         {
@@ -57,7 +57,7 @@ internal static class SingleEntryCommits
     {
         for (int part = 1; part < begin.Parts.Length; part++)
         {
-            if (FindRing(context.Applier, begin.Parts[part].Address) is not { } ring || context.Waiter?.Slot < ring.Tables.Revision.Since)
+            if (FindRing(context.AppliedRing, begin.Parts[part].Address) is not { } ring || context.Waiter?.Slot < ring.Tables.Revision.Since)
             {
                 return false;
             }
@@ -68,7 +68,7 @@ internal static class SingleEntryCommits
 
     private static void Run(StepRunner steps, RingSteps ring, TransactionStep step, ArrayBufferWriter<byte>? values)
     {
-        MachineContract machine = ring.Applier.Contract;
+        MachineContract machine = ring.AppliedRing.Contract;
         if (machine.Find(step.Method) is not { } method)
         {
             throw CannotRead(steps.Slot, machine, step);
@@ -104,7 +104,7 @@ internal static class SingleEntryCommits
         }
         catch (Exception error) when (HandlerFailure.IsOfTheProcess(error) && error is not GroupHaltedException)
         {
-            string name = ErrorText.StepName(ring.Applier.Contract.Name, method.Name, step.Key);
+            string name = ErrorText.StepName(ring.AppliedRing.Contract.Name, method.Name, step.Key);
             throw new GroupHaltedException(
                 steps.Slot,
                 $"{error.GetType()} in {name}, as part of a transaction, is a failure of this process, not a result: {error.Message}",

@@ -48,9 +48,9 @@ internal abstract record TransactionMessage(SystemCommandKind Kind) : SystemComm
             : throw new InvalidFrameException("a plan does not fit its transaction");
     }
 
-    public override StoredResult Execute(in LogEntry entry, in SystemContext context) => context.Applier.TransactionRunner.Run(this, entry, context);
+    public override StoredResult Execute(in LogEntry entry, in SystemContext context) => context.AppliedRing.TransactionRunner.Run(this, entry, context);
 
-    public override bool Apply(in SystemContext context) => context.Applier.TransactionRunner.Apply(this, context);
+    public override bool Apply(in SystemContext context) => context.AppliedRing.TransactionRunner.Apply(this, context);
 
     protected override void WritePrefix(WireWriter writer)
     {

@@ -5,10 +5,10 @@ namespace Dike.Node.Replicated;
 
 /// <summary>
 /// What entries about transactions do to the replicated state: both sides of two-phase commit, and the queue behind the locks. Any of them may be decided twice or late, proposed by a leader that is
-/// gone; one that finds nothing to do does nothing. Called by the <see cref="Applier"/>.
+/// gone; one that finds nothing to do does nothing. Called by the <see cref="AppliedRing"/>.
 /// </summary>
 /// <remarks>An abort leaves nothing at the coordinator: what it does not know counts as aborted (Mohan, Lindsay and Obermarck, "Transaction Management in the R* Distributed Database Management System", 1986).</remarks>
-internal sealed class TransactionRunner(Applier applier, CommandRunner runner)
+internal sealed class TransactionRunner(AppliedRing applier, CommandRunner runner)
 {
     private readonly PartRunner _parts = new(applier, runner);
 

@@ -5,7 +5,7 @@ namespace Dike.Node.Replicated;
 
 /// <summary>
 /// The prepared transactions of a group, the keys that they have locked, and the queue of what waits for those. Replicated state, changed only while an entry is applied. Its limits are constants,
-/// because they decide what a command comes to. Owned by the <see cref="Applier"/>.
+/// because they decide what a command comes to. Owned by the <see cref="AppliedRing"/>.
 /// </summary>
 internal sealed class TransactionTable(StateScope scope)
 {

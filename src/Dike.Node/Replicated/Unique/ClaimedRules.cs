@@ -32,7 +32,7 @@ internal sealed record MarkClaimed(ClaimedRule Claimed) : SystemCommand(SystemCo
     public override bool Apply(in SystemContext context)
     {
         // A replay runs on migrated states, and a restore brings other keys, so the leader has not seen those values.
-        RecordTable table = context.Applier.Tables;
+        RecordTable table = context.AppliedRing.Tables;
         if (table.Restore.IsClosed || table.Revision.IsForeign)
         {
             return false;

@@ -16,11 +16,11 @@ internal static class LocalClaims
     private static readonly byte[] AnySpelling = Encode(UniqueContract.WriteText, "").ToArray();
 
     /// <summary>The ring of the claims, if it has all of them and shares this log with all keys of <paramref name="ring"/>.</summary>
-    public static Applier? FindRegistry(Applier ring) =>
+    public static AppliedRing? FindRegistry(AppliedRing ring) =>
         ring.Description.Partitions == 1 && ring.Rings.OfRing(UniqueContract.Name) is { Description.Partitions: 1 } registry ? registry : null;
 
     /// <summary>Whether the ring's commands can claim their values in their own slots.</summary>
-    public static bool AreUsable(Applier ring) => ring.Tables.Level >= FeatureLevels.Procedures && FindRegistry(ring) is not null;
+    public static bool AreUsable(AppliedRing ring) => ring.Tables.Level >= FeatureLevels.Procedures && FindRegistry(ring) is not null;
 
     /// <summary>Turns a call into the query that reads a claim.</summary>
     public static Call AsReadOfClaim(Call call) => call with { Method = UniqueContract.Owner.Tag, Arguments = AnySpelling };
@@ -36,9 +36,9 @@ internal static class LocalClaims
     /// <returns>Null if a claim must wait, so that the command must be prepared.</returns>
     public static CommandOutcome? TryRun(in LogEntry entry, HeldCommand? held, in SystemContext context)
     {
-        StepRunner steps = context.Applier.Commands.Steps;
+        StepRunner steps = context.AppliedRing.Commands.Steps;
         steps.Begin(entry, held, context);
-        CommandOutcome? outcome = steps.RunOwn(steps.Enter(context.Applier)!, entry, held);
+        CommandOutcome? outcome = steps.RunOwn(steps.Enter(context.AppliedRing)!, entry, held);
         if (outcome.Value.Result.KeepsChanges && !steps.TryCommit())
         {
             outcome = steps is { Refusal: { } taken, NeedsClaimCalls: false } ? new CommandOutcome(taken with { Value = default }) : null;
@@ -55,7 +55,7 @@ internal static class LocalClaims
         for (int place = 0; place < steps.Rings.Count && !steps.HasStopped; place++)
         {
             RingSteps ring = steps.Rings[place];
-            foreach (ref readonly KeyUndo change in ring.Applier.Type.HasUniqueRules ? ring.Changed : [])
+            foreach (ref readonly KeyUndo change in ring.AppliedRing.Type.HasUniqueRules ? ring.Changed : [])
             {
                 foreach (UniqueValue gain in change.Unique?.Gained ?? [])
                 {
@@ -86,7 +86,7 @@ internal static class LocalClaims
                 return null;
             }
 
-            if (UniqueReads.HoldingOf(key, rule, hash, ring.Applier, ring.At.LogTime).Holds && !ring.Applier.IsGone(key, ring.At.LogTime))
+            if (UniqueReads.HoldingOf(key, rule, hash, ring.AppliedRing, ring.At.LogTime).Holds && !ring.AppliedRing.IsGone(key, ring.At.LogTime))
             {
                 holders.Add(key);
             }
@@ -107,14 +107,14 @@ internal static class LocalClaims
 
     private static void Take(StepRunner steps, RingSteps ring, UniqueValue gain, uint method)
     {
-        UniqueRule rule = UniqueRule.Find(ring.Applier.Contract.UniqueRules, gain.RuleId)!;
+        UniqueRule rule = UniqueRule.Find(ring.AppliedRing.Contract.UniqueRules, gain.RuleId)!;
         if (!TryRead(steps, ring, rule, gain.Hash, out RingSteps? registry, out ValueClaim? claim))
         {
             return;
         }
 
         // No transaction that is prepared has this id, because the entry prepares one only after these steps are undone.
-        string stamp = new TransactionId(ring.Applier.Description.Group.Value, ring.At.LogTime, steps.Slot.Value).Stamp;
+        string stamp = new TransactionId(ring.AppliedRing.Description.Group.Value, ring.At.LogTime, steps.Slot.Value).Stamp;
         AskedKey[] others = claim is null ? [] : Array.ConvertAll(ClaimRules.AskedToTake(claim, gain.Key), Ask);
         switch (claim is null ? new ClaimStep.Replace(new ValueClaim(stamp, [gain.Key])) : ClaimRules.Take(claim, others, gain.Key, stamp))
         {
@@ -123,25 +123,25 @@ internal static class LocalClaims
                 break;
             case ClaimStep.Refuse:
                 var taken = StoredResult.Rejected(steps.Slot, UniqueContract.TakenCode, UniqueRefusal.Of(gain));
-                steps.Refuse(taken, ring.Applier.Contract, method, gain.Key);
+                steps.Refuse(taken, ring.AppliedRing.Contract, method, gain.Key);
                 break;
             case ClaimStep.Wait when Array.Find(others, other => other.Is.LockedBy.Length > 0) is { } locked:
-                steps.Wait(new Obstacle(ObstacleKind.LockedKey, ring.Applier) { Key = locked.Key });
+                steps.Wait(new Obstacle(ObstacleKind.LockedKey, ring.AppliedRing) { Key = locked.Key });
                 break;
             case ClaimStep.Wait:
-                steps.Wait(new Obstacle(ObstacleKind.Unready, ring.Applier) { Reason = $"the holder of a value of '{rule.Name}' is expiring" });
+                steps.Wait(new Obstacle(ObstacleKind.Unready, ring.AppliedRing) { Reason = $"the holder of a value of '{rule.Name}' is expiring" });
                 break;
             case var step:
                 Invariant.Require(step is ClaimStep.Scan, $"key '{gain.Key}' gains one value twice at slot {steps.Slot}");
                 steps.NeedsClaimCalls = true;
-                steps.Refuse(Ambiguous(steps, rule), ring.Applier.Contract, method, gain.Key);
+                steps.Refuse(Ambiguous(steps, rule), ring.AppliedRing.Contract, method, gain.Key);
                 break;
         }
 
         AskedKey Ask(string key)
         {
             steps.Expire(ring, key);
-            return new AskedKey(key, UniqueReads.HoldingOf(key, rule, gain.Hash, ring.Applier, ring.At.LogTime));
+            return new AskedKey(key, UniqueReads.HoldingOf(key, rule, gain.Hash, ring.AppliedRing, ring.At.LogTime));
         }
     }
 
@@ -156,7 +156,7 @@ internal static class LocalClaims
             return false;
         }
 
-        if (registry.Applier.States.Contains(key) && steps.Call(registry, Own(registry, UniqueContract.Owner), key, AnySpelling) is { } value)
+        if (registry.AppliedRing.States.Contains(key) && steps.Call(registry, Own(registry, UniqueContract.Owner), key, AnySpelling) is { } value)
         {
             claim = ClaimIn(value.Span);
         }
@@ -166,22 +166,22 @@ internal static class LocalClaims
 
     private static RingSteps? EnterRegistry(StepRunner steps, RingSteps ring, UniqueRule rule)
     {
-        if (FindRegistry(ring.Applier) is not { } registry)
+        if (FindRegistry(ring.AppliedRing) is not { } registry)
         {
             steps.NeedsClaimCalls = true;
             steps.Refuse(StoredResult.Rejected(
                 steps.Slot,
                 ProcedureResults.OtherLogCode,
                 $"A procedure cannot take or look up a value of '{rule.Name}', because the ring '{UniqueContract.Name}' is not in the log of "
-                + $"the ring '{ring.Applier.Description.Ring}'. Send that command by itself or in a transaction, or restore both into one log."));
+                + $"the ring '{ring.AppliedRing.Description.Ring}'. Send that command by itself or in a transaction, or restore both into one log."));
             return null;
         }
 
         // Until the backfill has ended, a value without a claim may still have a holder.
-        if (!ring.WasEmpty && !UniqueReads.HasEndedBackfill(rule, registry.Description.Group.Value, ring.Applier.Tables))
+        if (!ring.WasEmpty && !UniqueReads.HasEndedBackfill(rule, registry.Description.Group.Value, ring.AppliedRing.Tables))
         {
-            string reason = $"the ring '{ring.Applier.Description.Ring}' is still claiming the values of '{rule.Name}'; see 'dike status'";
-            steps.Wait(new Obstacle(ObstacleKind.Unready, ring.Applier) { Reason = reason });
+            string reason = $"the ring '{ring.AppliedRing.Description.Ring}' is still claiming the values of '{rule.Name}'; see 'dike status'";
+            steps.Wait(new Obstacle(ObstacleKind.Unready, ring.AppliedRing) { Reason = reason });
             return null;
         }
 
@@ -206,10 +206,10 @@ internal static class LocalClaims
         UniqueContract.AmbiguousCode,
         $"Several keys have this value of '{rule.Name}', or had it before the rule. Give all but one another value, and list the duplicates again.");
 
-    private static string KeyOf(RingSteps ring, UniqueRule rule, string hash) => new ValueName(ring.Applier.Description.Ring, rule.Name, hash).Key;
+    private static string KeyOf(RingSteps ring, UniqueRule rule, string hash) => new ValueName(ring.AppliedRing.Description.Ring, rule.Name, hash).Key;
 
     /// <summary>The activity of a ring knows a method by its instance.</summary>
-    private static MethodContract Own(RingSteps registry, MethodContract method) => registry.Applier.Contract.Find(method.Tag)!;
+    private static MethodContract Own(RingSteps registry, MethodContract method) => registry.AppliedRing.Contract.Find(method.Tag)!;
 
     private static ReadOnlyMemory<byte> Encode<T>(Encode<T> encode, T value)
     {

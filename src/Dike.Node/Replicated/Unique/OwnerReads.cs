@@ -9,7 +9,7 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal static class OwnerReads
 {
-    public static StoredResult Run(Call call, Applier applier, long utcTicks, ApplyOutputs outputs)
+    public static StoredResult Run(Call call, AppliedRing applier, long utcTicks, ApplyOutputs outputs)
     {
         Scan scan = call.Scan!;
         OwnerAnswer answer;
@@ -40,12 +40,12 @@ internal static class OwnerReads
         return StoredResult.Done(applier.Applied, Payloads.Encode(answer.Write));
     }
 
-    private static OwnerAnswer Confirm(string key, UniqueRule rule, string hash, Applier applier, long utcTicks) =>
+    private static OwnerAnswer Confirm(string key, UniqueRule rule, string hash, AppliedRing applier, long utcTicks) =>
         UniqueReads.HoldingOf(key, rule, hash, applier, utcTicks).Holds && !applier.IsGone(key, utcTicks)
             ? new(OwnerFinding.Owned, key)
             : new(OwnerFinding.Unsettled);
 
-    private static OwnerAnswer FindByClaim(Call call, UniqueRule rule, Applier applier, long utcTicks)
+    private static OwnerAnswer FindByClaim(Call call, UniqueRule rule, AppliedRing applier, long utcTicks)
     {
         OwnerQuestion question = call.Scan!.Owner!;
         if (question.IsForbidden || LocalClaims.FindRegistry(applier) is not { } registry)

@@ -43,7 +43,7 @@ internal sealed record UniqueChanges(ImmutableArray<UniqueValue> Gained, Immutab
     }
 
     /// <summary>What a commit would change. Call it only before that commit.</summary>
-    public static UniqueChanges Of(TransactionEffects effects, Applier applier)
+    public static UniqueChanges Of(TransactionEffects effects, AppliedRing applier)
     {
         MachineType type = applier.Type;
         if (!type.HasUniqueRules)

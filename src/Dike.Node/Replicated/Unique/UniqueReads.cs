@@ -7,7 +7,7 @@ namespace Dike.Node.Replicated;
 /// <summary>Answers a <see cref="UniqueQuestion"/>, in the bytes that <see cref="UniqueTopic"/> describes.</summary>
 internal static class UniqueReads
 {
-    public static StoredResult Run(UniqueQuestion question, string key, Applier applier, long utcTicks)
+    public static StoredResult Run(UniqueQuestion question, string key, AppliedRing applier, long utcTicks)
     {
         var output = new ArrayBufferWriter<byte>();
         var writer = new WireWriter(output);
@@ -41,7 +41,7 @@ internal static class UniqueReads
         return StoredResult.Done(applier.Applied, output.WrittenMemory);
     }
 
-    public static UniqueHolding HoldingOf(string key, UniqueRule? rule, string hash, Applier applier, long utcTicks)
+    public static UniqueHolding HoldingOf(string key, UniqueRule? rule, string hash, AppliedRing applier, long utcTicks)
     {
         if (rule is null)
         {
@@ -61,7 +61,7 @@ internal static class UniqueReads
     }
 
     /// <summary>Whether every value of the partition's keys has a claim in that <see cref="UniqueQuestion.Registry"/>.</summary>
-    public static bool IsClaimed(UniqueRule rule, int registry, Applier applier) =>
+    public static bool IsClaimed(UniqueRule rule, int registry, AppliedRing applier) =>
         applier.States.Count == 0 || HasEndedBackfill(rule, registry, applier.Tables);
 
     /// <summary>The backfill of a wide rule has claimed the values of the narrow one too.</summary>
@@ -69,7 +69,7 @@ internal static class UniqueReads
         table.ClaimedRules.GetValueOrDefault(rule.Id)?.Registry == registry
         || table.ClaimedRules.GetValueOrDefault(rule.At(table.Level).Id)?.Registry == registry;
 
-    private static string? HashOf(object? machine, UniqueRule rule, Applier applier)
+    private static string? HashOf(object? machine, UniqueRule rule, AppliedRing applier)
     {
         if (applier.Type.ReadUniqueMembers(machine) is not { } members)
         {
@@ -80,7 +80,7 @@ internal static class UniqueReads
         return rule.At(applier.Tables.Level).HashOf(members.AsSpan(first, rule.Members.Length));
     }
 
-    private static string DelayOf(UniqueQuestion question, UniqueRule? rule, Applier applier)
+    private static string DelayOf(UniqueQuestion question, UniqueRule? rule, AppliedRing applier)
     {
         if (rule is null)
         {
@@ -95,7 +95,7 @@ internal static class UniqueReads
         return IsClaimed(asked, question.Registry, applier) ? "" : "is still claiming the values of its keys; see 'dike status'";
     }
 
-    private static void WriteValues(UniqueQuestion question, UniqueRule rule, Applier applier, WireWriter writer)
+    private static void WriteValues(UniqueQuestion question, UniqueRule rule, AppliedRing applier, WireWriter writer)
     {
         List<UniqueValue> values = [];
         long importLimit = applier.States.ImportedBytes + Scans.ImportBytes;
@@ -119,7 +119,7 @@ internal static class UniqueReads
         writer.String(last);
     }
 
-    private static void WriteGains(string stamp, string key, Applier applier, WireWriter writer)
+    private static void WriteGains(string stamp, string key, AppliedRing applier, WireWriter writer)
     {
         TransactionEffects? effects = applier.Transactions.HolderOf(key) is { } holder && holder.Id.Stamp == stamp ? holder.Effects : null;
         ImmutableArray<UniqueValue> gained = effects is null ? [] : UniqueChanges.Of(effects, applier).Gained;

@@ -180,9 +180,9 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
             return null;
         }
 
-        if (core.Applier.IsAway)
+        if (core.AppliedRing.IsAway)
         {
-            return Answer.NoQuorum(request.Ticket, core.Applier.ClosedReason);
+            return Answer.NoQuorum(request.Ticket, core.AppliedRing.ClosedReason);
         }
 
         Slot through = request.Through ??= core.Last;
@@ -191,18 +191,18 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
         {
             BackupAction.Rings =>
                 routes.Version > 0 ? request.Done(Payloads.Encode(new Routes(0, routes).Write)) : null,
-            BackupAction.Fence when isApplied && BackupFences.IsDrained(core.Applier.Transactions, request.Scope) =>
+            BackupAction.Fence when isApplied && BackupFences.IsDrained(core.AppliedRing.Transactions, request.Scope) =>
                 request.Done(request.Call.Payload) with { Slot = core.Applied.Value },
             BackupAction.Fence when Fences.Holds(request.Call.Group, nowMs) => null,
             BackupAction.Fence when request.Scope is { AsParticipant: true } => request.Interrupted(
                 "it does not know the outcome of a transaction; 'dike transactions' names the coordinator. Recover that, or leave this ring out"),
             BackupAction.Fence => request.Interrupted("its transactions did not end in time; 'dike transactions' shows what they wait for"),
-            BackupAction.Capture when core.Applier.Tables.Seal is not null => Answer.NoQuorum(request.Ticket, Seal.Reason),
-            BackupAction.Capture when core.Applier.IsClosed => request.Failed(RestoreTable.ClosedReason),
+            BackupAction.Capture when core.AppliedRing.Tables.Seal is not null => Answer.NoQuorum(request.Ticket, Seal.Reason),
+            BackupAction.Capture when core.AppliedRing.IsClosed => request.Failed(RestoreTable.ClosedReason),
             BackupAction.Capture => Capture(request, host, nowMs),
-            BackupAction.Unfence => Unfence(request, core.Applier.Transactions, core.Applier.Outbox),
-            _ when isApplied && !core.Applier.IsClosed && core.OutputGate?.Passes(through) == false => null,
-            _ => isApplied ? Status(request, core.Applier) : null,
+            BackupAction.Unfence => Unfence(request, core.AppliedRing.Transactions, core.AppliedRing.Outbox),
+            _ when isApplied && !core.AppliedRing.IsClosed && core.OutputGate?.Passes(through) == false => null,
+            _ => isApplied ? Status(request, core.AppliedRing) : null,
         };
     }
 
@@ -211,7 +211,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
         GroupHost[]? together = host.IsHosted ? _cuts.Take(request.Call.Id, host) : [host];
         return together is null
             ? request.Interrupted("the leader of its shared log has changed during the capture")
-            : RunningOf(request).Capture(request, host.Core.Applier, [.. together.Select(ring => ring.Core.Applier)], nowMs);
+            : RunningOf(request).Capture(request, host.Core.AppliedRing, [.. together.Select(ring => ring.Core.AppliedRing)], nowMs);
     }
 
     private CallResult Unfence(BackupRequest request, TransactionTable transactions, OutboxTable outbox)
@@ -228,7 +228,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
             : request.Interrupted("a transaction began during the capture, because the leader changed or the cluster was slow");
     }
 
-    private CallResult Status(BackupRequest request, Applier applier)
+    private CallResult Status(BackupRequest request, AppliedRing applier)
     {
         RestoreStatus status = applier.Tables.Restore.StatusOf(applier) with
         {

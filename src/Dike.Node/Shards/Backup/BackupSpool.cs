@@ -48,7 +48,7 @@ internal sealed class BackupSpool(int pageBytes, long maxBytes)
     public void Count(long bytes) => Interlocked.Add(ref _otherBytes, bytes);
 
     /// <summary>Adds a group as it is now, unless it was added before.</summary>
-    public PartitionSummary Capture(Applier applier, string node, RingParts parts = RingParts.All)
+    public PartitionSummary Capture(AppliedRing applier, string node, RingParts parts = RingParts.All)
     {
         int group = applier.Description.Group.Value;
         lock (_gate)

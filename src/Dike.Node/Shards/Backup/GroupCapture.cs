@@ -29,7 +29,7 @@ internal sealed class GroupCapture
     private readonly WireWriter _writer;
     private long _counted;
 
-    public GroupCapture(Applier applier, BackupSpool spool, string node, RingParts parts)
+    public GroupCapture(AppliedRing applier, BackupSpool spool, string node, RingParts parts)
     {
         (_spool, _group, _states) = (spool, applier.Description, applier.States);
         bool keepsTags = applier.Tables.Level >= FeatureLevels.ErasedKeys;
@@ -88,7 +88,7 @@ internal sealed class GroupCapture
 
     /// <summary>The format counts keys, timers, the outbox, events, and all other records.</summary>
     private static PartitionSummary Summarize(
-        Applier applier, string node, int besidesKeys, int timers, OutboxSummary? outbox, EventSummary? events) => new(
+        AppliedRing applier, string node, int besidesKeys, int timers, OutboxSummary? outbox, EventSummary? events) => new(
         applier.Description.Group.Value,
         node,
         applier.Applied.Value + applier.States.IndexOffset,
@@ -117,12 +117,12 @@ internal sealed class GroupCapture
 
     private static bool HasTags(RecordKind kind) => kind is IdempotencyRecords or ErasureRecords or ErasedKeyRecords;
 
-    private static bool NeedsFormat5(Applier applier) => applier.Outbox.Effects.Stopped + applier.Outbox.DeadLetters.Stopped > 0
+    private static bool NeedsFormat5(AppliedRing applier) => applier.Outbox.Effects.Stopped + applier.Outbox.DeadLetters.Stopped > 0
         || applier.Outbox.Effects.All.Concat(applier.Outbox.DeadLetters.All).Any(item => item.Control is not null)
         || applier.Timers.Origins > 0 || applier.Outbox.ToArray().Any(item => item.IdOrigin is not null);
 
     /// <summary>Any workflow counts, because only a pass over all states could tell the rules of their histories.</summary>
-    private static bool NeedsFormat6(Applier applier)
+    private static bool NeedsFormat6(AppliedRing applier)
     {
         (int level, OutboxTable outbox) = (applier.Tables.Level, applier.Outbox);
         bool hasWorkflows = applier.Type.HasWorkflow && applier.States.Count + outbox.DeadLetters.Count > 0;
@@ -132,14 +132,14 @@ internal sealed class GroupCapture
             || applier.Events.Retained.WithDeletionsAfter(0).Any(one => one.IsDeletion);
     }
 
-    private static EventSummary? SummarizeEvents(Applier applier) => applier.Events is { IsUsed: true, Retained: var events }
+    private static EventSummary? SummarizeEvents(AppliedRing applier) => applier.Events is { IsUsed: true, Retained: var events }
         ? new EventSummary(events.After(0).Count(), NamesOf(events.After(0).Select(one => one.Type).Concat(ParkedTypes(applier)), applier))
         : null;
 
-    private static IEnumerable<uint> ParkedTypes(Applier applier) =>
+    private static IEnumerable<uint> ParkedTypes(AppliedRing applier) =>
         applier.Outbox.DeadLetters.All.Where(item => item.Kind == WorkKind.ParkedEvent).Select(item => item.Method);
 
-    private static OutboxSummary? SummarizeOutbox(Applier applier)
+    private static OutboxSummary? SummarizeOutbox(AppliedRing applier)
     {
         OutboxTable table = applier.Outbox;
         ILookup<bool, uint> byIsEffect = table.Effects.All.Concat(table.Inbox.All).Concat(table.DeadLetters.All).Concat(table.Waits.All)
@@ -153,7 +153,7 @@ internal sealed class GroupCapture
             NamesOf(byIsEffect[true], applier));
     }
 
-    private static ImmutableArray<string> NamesOf(IEnumerable<uint> methods, Applier applier) =>
+    private static ImmutableArray<string> NamesOf(IEnumerable<uint> methods, AppliedRing applier) =>
         [.. methods.Distinct().Select(tag => applier.Contract.Find(tag)?.Name ?? tag.ToString("x8", CultureInfo.InvariantCulture))];
 
     /// <summary>Records on disk stay as they were, so nothing is set aside, however slowly the client reads.</summary>

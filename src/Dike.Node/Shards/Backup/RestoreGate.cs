@@ -33,7 +33,7 @@ internal sealed class RestoreGate(bool waits)
     }
 
     /// <summary>Only for the thread that owns the group. The directory serves, and so do the read barriers of the restore itself.</summary>
-    public bool Refuses(Call call, Applier applier)
+    public bool Refuses(Call call, AppliedRing applier)
     {
         if (!_isShut || call is { Group: 0 } or { Purpose: CallPurpose.GroupQuestion or CallPurpose.OutboxOrder })
         {

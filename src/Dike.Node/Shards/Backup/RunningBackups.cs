@@ -18,7 +18,7 @@ internal sealed class RunningBackups(ShardSetup setup, GroupTable groups)
     public int MaxPayloadBytes => Math.Clamp(setup.TargetFrameBytes, MinPageBytes, BackupCall.MaxPayloadBytes);
 
     /// <summary>Captures some groups as they are now, and answers with the summary of one that is among them, or was captured before.</summary>
-    public CallResult Capture(BackupRequest request, Applier applier, Applier[] captured, long nowMs)
+    public CallResult Capture(BackupRequest request, AppliedRing applier, AppliedRing[] captured, long nowMs)
     {
         BackupCall call = request.Call;
         if (call.IsOfReader && captured.Any(ring => ring.Contract.Name == DataProtectionContract.Name))

@@ -43,7 +43,7 @@ internal sealed class SharedCuts
         }
 
         cut.IsTaken = true;
-        cut.Rings.RemoveWhere(other => other.Core.Applier.IsClosed);
+        cut.Rings.RemoveWhere(other => other.Core.AppliedRing.IsClosed);
         return [.. cut.Rings.OrderBy(other => other.Description.Group.Value)];
     }
 

@@ -125,7 +125,7 @@ internal sealed class IdempotencyWatch(ShardSetup setup, GroupTable groups)
 
         // As a step, so that a table that cannot be read halts only its replica.
         long threshold = FullAt(host) * WarningPercent / 100;
-        host.Step((core, bytes, _, _) => _crowdedUntil[group] = core.Applier.Sessions.Idempotency.HasRoomFrom(bytes), threshold, now);
+        host.Step((core, bytes, _, _) => _crowdedUntil[group] = core.AppliedRing.Sessions.Idempotency.HasRoomFrom(bytes), threshold, now);
         return _crowdedUntil.GetValueOrDefault(group) > now.UtcTicks;
     }
 }

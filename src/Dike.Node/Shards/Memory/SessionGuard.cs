@@ -61,7 +61,7 @@ internal sealed class SessionGuard(ShardSetup setup, GroupTable groups)
         }
 
         // A refusal would also lose the acknowledgement, and with it the session's way to shrink.
-        Session? session = incoming.Applier.Sessions.Find(call.CommandId);
+        Session? session = incoming.AppliedRing.Sessions.Find(call.CommandId);
         if (session is { Open: [var oldest, ..] } && oldest.Sequence <= call.AnsweredUpTo && _bytes < _heapBytes / OverfullDivisor)
         {
             return null;

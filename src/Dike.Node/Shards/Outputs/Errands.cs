@@ -81,7 +81,7 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
         foreach (SnapshotRequest request in outputs.SnapshotRequests)
         {
             bool isUrgent = host.Core.Deploy is { IsPaused: true } or { Status.Stage: DeployStage.Switching } || host.Core.OutputGate is not null
-                || host.Core.Applier.Tables.All.Any(static table => table.Seal is not null);
+                || host.Core.AppliedRing.Tables.All.Any(static table => table.Seal is not null);
             setup.Snapshots.Run(host.Description.Group, isUrgent ? request with { IsUrgent = true } : request);
         }
 
@@ -145,7 +145,7 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
         foreach (FailedHandler failed in outputs.FailedHandlers)
         {
             _failures.Write(failed, host.Description.Ring, host.Core.View.SteppedAtMs);
-            host.Core.Applier.Activity?.Exceptions.Add(failed.Machine.Find(failed.Method)?.Name ?? "(export)", failed.Key, failed.Error);
+            host.Core.AppliedRing.Activity?.Exceptions.Add(failed.Machine.Find(failed.Method)?.Name ?? "(export)", failed.Key, failed.Error);
         }
 
         foreach (FailedTimer timer in outputs.FailedTimers)

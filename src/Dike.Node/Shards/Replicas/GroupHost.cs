@@ -64,7 +64,7 @@ internal sealed class GroupHost
     /// <inheritdoc cref="GroupCore.IsDismissed"/>
     public bool IsDismissed => _core.IsDismissed;
 
-    public bool IsSharedLog => _core.Applier.Type is SharedLogType;
+    public bool IsSharedLog => _core.AppliedRing.Type is SharedLogType;
 
     /// <summary>The groups of the rings that share its log.</summary>
     public List<GroupHost> Hosted { get; } = [];
@@ -94,10 +94,10 @@ internal sealed class GroupHost
     public Slot AppliedWhenLent => _lent.Applied;
 
     /// <summary>As in <see cref="Summary"/>, which is too dear to make for every group in each tick.</summary>
-    public long SessionBytes => Loan is { IsOut: true } ? _lent.SessionBytes : _core.Applier.Sessions.Bytes;
+    public long SessionBytes => Loan is { IsOut: true } ? _lent.SessionBytes : _core.AppliedRing.Sessions.Bytes;
 
     /// <inheritdoc cref="SessionBytes"/>
-    public long ErasedKeyBytes => Loan is { IsOut: true } ? _lent.ErasedKeyBytes : _core.Applier.Tables.ErasedKeys.MemoryBytes;
+    public long ErasedKeyBytes => Loan is { IsOut: true } ? _lent.ErasedKeyBytes : _core.AppliedRing.Tables.ErasedKeys.MemoryBytes;
 
     /// <summary>Whether its inputs are held, and its outputs stay where they are.</summary>
     public bool IsBusy => Loan is { } loan && (loan.IsOut || loan.Step is not null || loan.Shard.IsBlocked) && !IsHalted;
@@ -111,7 +111,7 @@ internal sealed class GroupHost
 
     public GroupDescription Description => _core.Description;
 
-    public CacheLimits Cache => _core.Applier.Type.Cache;
+    public CacheLimits Cache => _core.AppliedRing.Type.Cache;
 
     public bool IsHalted => HaltedBy is not null;
 

@@ -35,7 +35,7 @@ internal readonly struct GroupSummary(GroupCore core)
     public bool IsDrained { get; } = core.IsDrained;
 
     /// <summary>Whether a restore has begun and not ended.</summary>
-    public bool IsClosed { get; } = core.Applier.Tables.Restore.IsClosed;
+    public bool IsClosed { get; } = core.AppliedRing.Tables.Restore.IsClosed;
 
     /// <inheritdoc cref="SplitJob.Id"/>
     public long Split { get; } = core.Split.Id;
@@ -44,22 +44,22 @@ internal readonly struct GroupSummary(GroupCore core)
     public SplitStep SplitStep { get; } = core.Split.Step;
 
     /// <summary>Whether a split may copy it before its seal.</summary>
-    public bool CopiesWhileServing { get; } = core.Applier.Tables.Level >= FeatureLevels.SplitSets;
+    public bool CopiesWhileServing { get; } = core.AppliedRing.Tables.Level >= FeatureLevels.SplitSets;
 
     /// <summary>Whether its copy for a split <see cref="CopyPace.IsClose"/>.</summary>
     public bool IsCopyClose { get; } = core.Split.Copy.Pace is { IsClose: true };
 
     /// <summary>Whether the seal of that split <see cref="Seal.IsSpoiled"/>.</summary>
-    public bool IsSpoiled { get; } = core.Applier.Tables.Seal is { IsSpoiled: true } seal && seal.Split == core.Split.Id;
+    public bool IsSpoiled { get; } = core.AppliedRing.Tables.Seal is { IsSpoiled: true } seal && seal.Split == core.Split.Id;
 
     /// <summary>The <see cref="CommandContext.Index"/> of the applied slot.</summary>
-    public long Index { get; } = core.Applied.Value + core.Applier.States.IndexOffset;
+    public long Index { get; } = core.Applied.Value + core.AppliedRing.States.IndexOffset;
 
     /// <inheritdoc cref="LogRings.Groups"/>
-    public ImmutableArray<int> HostedGroups { get; } = core.Applier.Rings.Groups;
+    public ImmutableArray<int> HostedGroups { get; } = core.AppliedRing.Rings.Groups;
 
     /// <inheritdoc cref="LogRings.LastLeave"/>
-    public Slot LastLeave { get; } = core.Applier.Rings.LastLeave;
+    public Slot LastLeave { get; } = core.AppliedRing.Rings.LastLeave;
 
     public Slot Decided { get; } = core.Decided;
 
@@ -77,51 +77,51 @@ internal readonly struct GroupSummary(GroupCore core)
 
     public long ReleasedLogBytes { get; } = core.Log.ReleasedBytes;
 
-    public long IdempotencyBytes { get; } = core.Applier.Sessions.Idempotency.Bytes;
+    public long IdempotencyBytes { get; } = core.AppliedRing.Sessions.Idempotency.Bytes;
 
     public long IdempotencyBytesInMemory { get; } =
-        core.Applier.Tables.Disk is null ? core.Applier.Sessions.Idempotency.Bytes : core.Applier.Sessions.Idempotency.LocalBytes;
+        core.AppliedRing.Tables.Disk is null ? core.AppliedRing.Sessions.Idempotency.Bytes : core.AppliedRing.Sessions.Idempotency.LocalBytes;
 
-    public int IdempotencyKeys { get; } = core.Applier.Sessions.Idempotency.Count;
+    public int IdempotencyKeys { get; } = core.AppliedRing.Sessions.Idempotency.Count;
 
     /// <inheritdoc cref="IdempotencyTable.KeySeconds"/>
-    public long IdempotencyKeySeconds { get; } = core.Applier.Sessions.Idempotency.KeySeconds;
+    public long IdempotencyKeySeconds { get; } = core.AppliedRing.Sessions.Idempotency.KeySeconds;
 
     /// <inheritdoc cref="StateTable.StoredBytes"/>
-    public long StateBytes { get; } = core.Applier.States.StoredBytes;
+    public long StateBytes { get; } = core.AppliedRing.States.StoredBytes;
 
     /// <summary>Whether its machine keeps or passes tickets of deferred replies.</summary>
-    public bool HasTickets { get; } = !core.Applier.Contract.Deferred.IsEmpty;
+    public bool HasTickets { get; } = !core.AppliedRing.Contract.Deferred.IsEmpty;
 
-    public long SessionBytes { get; } = core.Applier.Sessions.Bytes;
+    public long SessionBytes { get; } = core.AppliedRing.Sessions.Bytes;
 
     /// <summary>-1 for a machine with one state per partition.</summary>
-    public int Keys { get; } = core.Applier.Contract.Scope == StateScope.Key ? core.Applier.States.Count : -1;
+    public int Keys { get; } = core.AppliedRing.Contract.Scope == StateScope.Key ? core.AppliedRing.States.Count : -1;
 
     /// <inheritdoc cref="IndexBuild.Percent"/>
     public int IndexPercent { get; } = core.Indexes.Percent;
 
-    public int Timers { get; } = core.Applier.Timers.Count;
+    public int Timers { get; } = core.AppliedRing.Timers.Count;
 
-    public long MemoryBytes { get; } = core.Applier.Tables.MemoryBytes;
+    public long MemoryBytes { get; } = core.AppliedRing.Tables.MemoryBytes;
 
     /// <summary>The part of <see cref="MemoryBytes"/> that remembers erased keys.</summary>
-    public long ErasedKeyBytes { get; } = core.Applier.Tables.ErasedKeys.MemoryBytes;
+    public long ErasedKeyBytes { get; } = core.AppliedRing.Tables.ErasedKeys.MemoryBytes;
 
     /// <inheritdoc cref="SplitPlace.SharedBytes"/>
-    public long SharedBytes { get; } = SplitPlace.SharedBytes(core.Applier);
+    public long SharedBytes { get; } = SplitPlace.SharedBytes(core.AppliedRing);
 
     public long SnapshotBytes { get; } = core.Snapshot?.Bytes ?? 0;
 
-    public long RecordBytes { get; } = core.Applier.Tables.DiskBytes;
+    public long RecordBytes { get; } = core.AppliedRing.Tables.DiskBytes;
 
-    public bool UsesOutbox { get; } = core.Applier.Outbox.Head.IsUsed || core.Applier.Timers.Schedules > 0;
+    public bool UsesOutbox { get; } = core.AppliedRing.Outbox.Head.IsUsed || core.AppliedRing.Timers.Schedules > 0;
 
-    public bool UsesEvents { get; } = core.Applier.Events.IsUsed || !core.Feed.Policy.Consumers.IsEmpty;
+    public bool UsesEvents { get; } = core.AppliedRing.Events.IsUsed || !core.Feed.Policy.Consumers.IsEmpty;
 
     public int Version { get; } = core.Version.Number;
 
-    public long MessageBytes { get; } = core.Applier.Outbox.Messages.Bytes;
+    public long MessageBytes { get; } = core.AppliedRing.Outbox.Messages.Bytes;
 
     public int OldestVersion { get; } = core.Version.OldestBehind(core.Snapshot?.Slot ?? Slot.None);
 
@@ -134,7 +134,7 @@ internal readonly struct GroupSummary(GroupCore core)
     /// <inheritdoc cref="GroupDeploy.Latest"/>
     public Revision? Revision { get; } = core.Deploy.Latest?.Find(core.Machine)?.Revision;
 
-    public Revision? BuildRevision { get; } = core.Applier.Tables.Revision.Build.Own;
+    public Revision? BuildRevision { get; } = core.AppliedRing.Tables.Revision.Build.Own;
 
     /// <summary>Why it applies nothing, apart from a deploy; or null.</summary>
     public string? Fault { get; } = core.QuarantineReason ?? core.StalledReason;

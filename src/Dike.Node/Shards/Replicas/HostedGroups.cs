@@ -62,7 +62,7 @@ internal sealed class HostedGroups(ShardSetup setup, GroupTable groups, GroupOpe
 
     private static bool IsEmpty(AssignedRing ring, GroupHost log) =>
         log.Summary is { HasCaughtUp: true } or { Deploy.Stage: DeployStage.Standby }
-        && log.Core.Applier.Rings.OfGroup(ring.Group)?.Tables is null
+        && log.Core.AppliedRing.Rings.OfGroup(ring.Group)?.Tables is null
             or { States.Count: 0, Timers.Count: 0, Outbox.Count: 0, Events.Retained.Count: 0, Transactions.IsIdle: true };
 
     private void Follow(GroupHost log, ImmutableArray<AssignedRing> assigned, in Moment now)

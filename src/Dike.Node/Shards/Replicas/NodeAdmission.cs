@@ -15,13 +15,13 @@ internal sealed class NodeAdmission(ShardSetup setup, GroupTable groups, NodeSid
     private readonly DescribedParts _parts = new(setup.Machines.Find);
 
     public CallResult? RefuseBeforeRestore(in IncomingCall call) =>
-        setup.RestoreGate.Refuses(call.Call, call.Applier) ? call.RetryLater(RestoreGate.Reason) : null;
+        setup.RestoreGate.Refuses(call.Call, call.AppliedRing) ? call.RetryLater(RestoreGate.Reason) : null;
 
     /// <summary>The client retries these answers, because a new cluster reaches its feature level within moments.</summary>
     public CallResult? RefuseBeforeUpgrade(in IncomingCall call)
     {
         // A new cluster begins at the floor, whose rules its first commands must not get.
-        if (call.Call is { Group: not 0, IsQuery: false } && call.Applier.Version.Number == 0)
+        if (call.Call is { Group: not 0, IsQuery: false } && call.AppliedRing.Version.Number == 0)
         {
             bool isNew = setup.Identity.Boot == 1 && call.Now.MonotonicMs - node.StartedAtMs < ConnectMs;
             int next = setup.Features.Active + 1;
@@ -67,7 +67,7 @@ internal sealed class NodeAdmission(ShardSetup setup, GroupTable groups, NodeSid
 
         // A result takes the place of its effect.
         bool freesMemory = call.Call.Purpose == CallPurpose.Results || (call.Call.Purpose == CallPurpose.Messages && shortage.IsOfMessages);
-        return !freesMemory && !call.IsRepeatAt(call.LogTime) && Growth.IsLikely(call.Call, call.Command, call.Applier, pressure)
+        return !freesMemory && !call.IsRepeatAt(call.LogTime) && Growth.IsLikely(call.Call, call.Command, call.AppliedRing, pressure)
             ? Growth.Refuse(call.Ticket, call.Call, shortage.Reason)
             : null;
     }

@@ -16,7 +16,7 @@ internal static class DeletedRings
 
     /// <summary>Whether a group may have work for the world outside its ring. Messages within the ring and dead letters go with its data.</summary>
     public static bool OwesWork(GroupHost host) => (host.Summary.UsesOutbox || host.Summary.UsesEvents)
-        && (host.IsBusy || OwesEvents(host.Core) || (host.Core.Applier.Outbox is var outbox
+        && (host.IsBusy || OwesEvents(host.Core) || (host.Core.AppliedRing.Outbox is var outbox
             && (outbox.Effects.Count + outbox.Inbox.Count > 0 || outbox.Messages.All.Any(message => message.PeerRing != host.Description.Ring))));
 
     /// <summary>Answers for a group that is gone. It had no open transaction, so it knows of none and has finished all.</summary>
@@ -39,5 +39,5 @@ internal static class DeletedRings
     }
 
     private static bool OwesEvents(GroupCore core) =>
-        FeedSample.PositionsOf(core).Any(one => one.State != DikeConsumerState.Removed && ConsumerRun.IsBehind(one, core.Applier));
+        FeedSample.PositionsOf(core).Any(one => one.State != DikeConsumerState.Removed && ConsumerRun.IsBehind(one, core.AppliedRing));
 }

@@ -141,7 +141,7 @@ internal sealed class ReplicaReaper(ShardSetup setup, GroupTable groups, GroupOp
         if (groups.Find(group) is { } host)
         {
             host.Close();
-            host.Core.Applier.Tables.Release();
+            host.Core.AppliedRing.Tables.Release();
             groups.Remove(host);
             NodeMetrics.Groups.Add(-1, NodeMetrics.Of(host.Records.Durability), NodeMetrics.Node(setup.Identity.Name));
         }

@@ -18,7 +18,7 @@ internal sealed record FeedSample(string Ring, long Events, long Bytes, Immutabl
 
     public static FeedSample Of(GroupCore core, GroupOptions options, long utcTicks)
     {
-        EventLog log = core.Applier.Events;
+        EventLog log = core.AppliedRing.Events;
         ImmutableArray<DikeConsumerStatus> consumers = [.. PositionsOf(core).Select(position => Describe(position, core, options, utcTicks))];
         return new FeedSample(core.Description.Ring, log.Retained.CountFrom(0), log.Retained.Bytes, consumers)
         {
@@ -38,19 +38,19 @@ internal sealed record FeedSample(string Ring, long Events, long Bytes, Immutabl
 
     /// <summary>Includes the consumers that this build registers and has yet to log.</summary>
     public static IEnumerable<ConsumerPosition> PositionsOf(GroupCore core) =>
-        core.Applier.Events.Consumers.UnionBy(core.Feed.Policy.Consumers.Select(one => new ConsumerPosition(one.Consumer)), one => one.Name);
+        core.AppliedRing.Events.Consumers.UnionBy(core.Feed.Policy.Consumers.Select(one => new ConsumerPosition(one.Consumer)), one => one.Name);
 
     private static TimeSpan AgeAt(int index, EventQueue events, long utcTicks) =>
         new(index < events.Count ? Math.Max(0, utcTicks - events[index].Time) : 0);
 
     private static DikeConsumerStatus Describe(ConsumerPosition position, GroupCore core, GroupOptions options, long utcTicks)
     {
-        (EventLog log, ConsumerRun? run) = (core.Applier.Events, core.Feed.Find(position.Name));
+        (EventLog log, ConsumerRun? run) = (core.AppliedRing.Events, core.Feed.Find(position.Name));
         int next = log.Retained.IndexAfter(position.Through);
         var status = new DikeConsumerStatus(core.Description.Ring, position.Name, position.State)
         {
-            IsHeld = core.Applier.Outbox.Head.IsPaused,
-            ParkedEvents = core.Applier.Outbox.DeadLetters.Parked?.CountOf(position.Name) ?? 0,
+            IsHeld = core.AppliedRing.Outbox.Head.IsPaused,
+            ParkedEvents = core.AppliedRing.Outbox.DeadLetters.Parked?.CountOf(position.Name) ?? 0,
             TrimmedUntil = ConsumerStatusCodec.TimeOf(log.Trimmed),
             HasOwnStart = core.Feed.Policy.Consumers.Any(one => one.Consumer == position.Name && one.Start is not null),
         };
@@ -72,7 +72,7 @@ internal sealed record FeedSample(string Ring, long Events, long Bytes, Immutabl
 
             // The first failure is that of a whole batch, and its first event may not be the cause.
             FailingEvents = run is { Failures: > 1 } && next < log.Retained.Count && run.Failing == log.Retained[next].Sequence
-                ? [Describe(log.Retained[next], run, core.Applier.Contract)]
+                ? [Describe(log.Retained[next], run, core.AppliedRing.Contract)]
                 : [],
         };
     }

@@ -25,7 +25,7 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
     private OutboxPage List(GroupCore core, ShardSetup setup, long utcTicks)
     {
         ImmutableArray<DikeConsumerStatus> consumers = FeedSample.Of(core, core.Options, utcTicks).Consumers;
-        (OutboxTable table, int room) = (core.Applier.Outbox, setup.TargetFrameBytes - consumers.Sum(one => Payloads.Encode(one.Write).Length));
+        (OutboxTable table, int room) = (core.AppliedRing.Outbox, setup.TargetFrameBytes - consumers.Sum(one => Payloads.Encode(one.Write).Length));
         IEnumerable<OutboxItem>[] lists =
         [
             Select(table.Messages, OutboxLists.Messages), Select(table.Inbox, OutboxLists.Messages), Select(table.Waits, OutboxLists.Messages),

@@ -34,12 +34,12 @@ internal sealed class OutboxWatch(ShardSetup setup, GroupTable groups)
 
     public static RingOutbox TotalsOf(GroupCore core, GroupOptions options, long utcTicks)
     {
-        OutboxTable table = core.Applier.Outbox;
+        OutboxTable table = core.AppliedRing.Outbox;
         int messages = table.Messages.Count + table.Inbox.Count + table.Waits.Count;
         return new RingOutbox(core.Description.Ring, messages, table.Effects.Count, table.DeadLetters.Count)
         {
             PausedPartitions = table.Head.IsPaused ? 1 : 0,
-            UsagePercent = int.CreateSaturating(100 * (table.BacklogBytes + core.Applier.Events.PinnedBytes) / options.MaxOutboxBytes),
+            UsagePercent = int.CreateSaturating(100 * (table.BacklogBytes + core.AppliedRing.Events.PinnedBytes) / options.MaxOutboxBytes),
             OldestAge = new[] { table.Messages, table.Inbox, table.Effects, table.Waits }.Max(list => AgeOf(list.Oldest, utcTicks)),
             LastError = core.Outbox.Error,
         };

@@ -13,7 +13,7 @@ internal sealed record TransactionsAsked(IAnswerSink Sink, ListTransactions Ques
         GroupCore? core = groups.Find(Question.Group) is { IsHalted: false } host ? host.Core : null;
         var ticket = new CallTicket(Sink, Question.Correlation);
         Sink.Answer(core is { IsLeader: true }
-            ? Answer.Of(ticket, StoredResult.Done(core.Applied, Payloads.Encode(List(core.Applier.Transactions, maxBytes).Write)))
+            ? Answer.Of(ticket, StoredResult.Done(core.Applied, Payloads.Encode(List(core.AppliedRing.Transactions, maxBytes).Write)))
             : Answer.NotLeader(ticket, core?.LeaderNode));
     }
 

@@ -88,7 +88,7 @@ internal sealed class GrowthWorkload(int seed) : Workload(seed)
     }
 
     private static bool IsDelivering(GroupCore replica) =>
-        replica is { Machine: nameof(Courier), Members.Role: Paxos.ReplicaRole.Voter, Applier.Timers.Count: > 0 };
+        replica is { Machine: nameof(Courier), Members.Role: Paxos.ReplicaRole.Voter, AppliedRing.Timers.Count: > 0 };
 
     /// <summary>A node whose clock is far ahead gives its clients sessions that every group refuses. No other session may be refused.</summary>
     private static bool HasSessionOfWrongClock(SimulationContext run, DikeException error) =>
@@ -99,7 +99,7 @@ internal sealed class GrowthWorkload(int seed) : Workload(seed)
     {
         for (int left = 60; left > 0; left--)
         {
-            bool isSplitting = run.Cluster.Replicas.Any(replica => replica.Applier.Tables.Seal is not null);
+            bool isSplitting = run.Cluster.Replicas.Any(replica => replica.AppliedRing.Tables.Seal is not null);
             await PauseAsync(run, isSplitting ? 30 : 600).ConfigureAwait(true);
             await History.CallAsync(run, History.Draw(run, CallKind.Count) with { Client = _reader }).ConfigureAwait(true);
         }

@@ -23,7 +23,7 @@ internal sealed class Splitter(SimulationContext run)
         IEnumerable<int> closed = Enumerable.Range(split.FirstChild, split.Children).Where(child => node.ReplicaOf(child) is null);
         return node.Replicas.Any(replica => replica.Split.Copy.IsBusy)
             || node.Disk.Paths.Any(IsDraft)
-            || (node.Replicas.Select(replica => replica.Applier.Type.Disk).FirstOrDefault(one => one is not null) is { } disk
+            || (node.Replicas.Select(replica => replica.AppliedRing.Type.Disk).FirstOrDefault(one => one is not null) is { } disk
                 && closed.Intersect(disk.Groups).Any(child => disk.Of(child).Leases > 0));
     }
 
@@ -62,7 +62,7 @@ internal sealed class Splitter(SimulationContext run)
             foreach (GroupCore replica in run.Cluster.Replicas.Where(replica => replica.Description.Ring == ring.Name))
             {
                 int group = replica.Description.Group.Value;
-                string? foreign = replica.Applier.States.Keys.FirstOrDefault(key => ring.Partitions[ring.PartitionOf(key)].Group != group);
+                string? foreign = replica.AppliedRing.States.Keys.FirstOrDefault(key => ring.Partitions[ring.PartitionOf(key)].Group != group);
                 bool isCurrent = ring.Partitions.Any(partition => partition.Group == group);
                 run.Require(foreign is null || !isCurrent, $"Group {group} of ring '{ring.Name}' has the foreign key '{foreign}'.");
             }
@@ -73,7 +73,7 @@ internal sealed class Splitter(SimulationContext run)
     private static bool IsDraft(string path) =>
         path.EndsWith(SnapshotFiles.NewSuffix, StringComparison.Ordinal) && !path.EndsWith(LeftDrafts.Suffix, StringComparison.Ordinal);
 
-    private bool Separates(string ring) => run.Cluster.Replicas.Any(replica => replica.Applier.Ring?.Name == ring) && run.Random.Next(2) == 0;
+    private bool Separates(string ring) => run.Cluster.Replicas.Any(replica => replica.AppliedRing.Ring?.Name == ring) && run.Random.Next(2) == 0;
 
     private int CountOf(string ring) => run.Cluster.Rings.FirstOrDefault(route => route.Name == ring)?.Partitions.Length ?? 0;
 

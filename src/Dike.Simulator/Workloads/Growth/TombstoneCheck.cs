@@ -13,8 +13,8 @@ internal sealed class TombstoneCheck(SimulationContext run, string ring)
     [
         .. from replica in run.Cluster.Replicas
            where replica.Description.Ring == ring
-           let lineage = replica.Applier.Tables.Lineage
-           let tombstones = replica.Applier.Transactions.Tombstones
+           let lineage = replica.AppliedRing.Tables.Lineage
+           let tombstones = replica.AppliedRing.Transactions.Tombstones
            select new Known(lineage?.Partition ?? 0, lineage?.Partitions ?? 1, [.. tombstones.Finished], [.. tombstones.DecidedBelow]),
     ];
 
@@ -23,12 +23,12 @@ internal sealed class TombstoneCheck(SimulationContext run, string ring)
     {
         foreach (GroupCore replica in run.Cluster.Replicas.Where(replica => replica.Description.Ring == ring))
         {
-            if (replica.Applier.Tables.Lineage is not { } lineage)
+            if (replica.AppliedRing.Tables.Lineage is not { } lineage)
             {
                 continue;
             }
 
-            Tombstones tombstones = replica.Applier.Transactions.Tombstones;
+            Tombstones tombstones = replica.AppliedRing.Transactions.Tombstones;
             foreach (Known ancestor in _known.Where(known => known.IsAncestorOf(lineage)))
             {
                 // The id before a watermark is the last one that it covers.

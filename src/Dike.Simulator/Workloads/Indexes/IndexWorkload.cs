@@ -65,7 +65,7 @@ internal sealed class IndexWorkload(int seed) : Workload(seed)
         if (Seed % 4 == 1 && number % 4 == 0)
         {
             // As after a lack of memory. Otherwise a build would mostly end before its replica leads.
-            run.Cluster.Replicas.Where(one => one.IsLeader).ElementAtOrDefault(run.Random.Next(4))?.Applier.States.Indexes?.Discard();
+            run.Cluster.Replicas.Where(one => one.IsLeader).ElementAtOrDefault(run.Random.Next(4))?.AppliedRing.States.Indexes?.Discard();
         }
 
         try
@@ -103,7 +103,7 @@ internal sealed class IndexWorkload(int seed) : Workload(seed)
 
     protected override async Task CheckAsync(SimulationContext run, bool isLast)
     {
-        IndexDefinition[] indexes = run.Cluster.Replicas.First(replica => replica.Machine == Machine).Applier.Contract.Indexes;
+        IndexDefinition[] indexes = run.Cluster.Replicas.First(replica => replica.Machine == Machine).AppliedRing.Contract.Indexes;
         bool hasLabels = Array.Exists(indexes, index => index.Collection >= 0);
         for (int left = isLast && indexes.Length > 0 ? 6 : 0; left > 0; left--)
         {

@@ -117,8 +117,8 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
         }
 
         static bool IsBusy(Node.Groups.GroupCore replica) => replica.Members.Role == Paxos.ReplicaRole.Voter
-            && (replica.Applier.Outbox.HasWork || replica.HasOpenTransactions || replica.Applied < replica.Last
-                || replica.Applier.Timers.Schedules > 0);
+            && (replica.AppliedRing.Outbox.HasWork || replica.HasOpenTransactions || replica.Applied < replica.Last
+                || replica.AppliedRing.Timers.Schedules > 0);
     }
 
     private static Task<bool> OrderAsync(SimulationContext run, Func<IDikeAdmin, Task<OutboxChange>> order) => RetryAsync(run, async _ =>
@@ -142,7 +142,7 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
     private async Task AuditAsync(SimulationContext run, int certainCalls, int firstRequest)
     {
         await DrainAsync(run).ConfigureAwait(true);
-        if (run.Cluster.Replicas.Any(replica => replica.Applier.Outbox.DeadLetters.Count > 0))
+        if (run.Cluster.Replicas.Any(replica => replica.AppliedRing.Outbox.DeadLetters.Count > 0))
         {
             await Task.WhenAll(Keys.Select(key => run.Client.Purse(key).OpenAsync())).ConfigureAwait(true);
             await OrderAsync(run, admin => admin.RetryAllOutboxEntriesAsync(new(OutboxParts.DeadLetters))).ConfigureAwait(true);

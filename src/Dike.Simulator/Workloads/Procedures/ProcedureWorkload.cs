@@ -80,7 +80,7 @@ internal sealed class ProcedureWorkload(int seed) : Workload(seed)
 
     private static string? FindWork(SimulationContext run) => (
         from replica in run.Cluster.Replicas
-        let ring = replica.Applier
+        let ring = replica.AppliedRing
         let work = (ring.Timers.Count, ring.Outbox.Messages.Count, ring.Outbox.Inbox.Count, ring.Transactions.Waiters.Count)
         where work != default || !ring.Transactions.IsIdle
         select $"Ring {ring.Description.Ring} keeps a transaction, or these timers, messages, received items and waiters: {work}").FirstOrDefault();

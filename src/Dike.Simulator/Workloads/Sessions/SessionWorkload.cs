@@ -51,7 +51,7 @@ internal sealed class SessionWorkload(int seed) : Workload(seed)
         }
     }
 
-    private static bool HasFewSessions(GroupCore replica) => replica.Applier.Sessions.Bytes < SessionExpiryJob.LeastBytes;
+    private static bool HasFewSessions(GroupCore replica) => replica.AppliedRing.Sessions.Bytes < SessionExpiryJob.LeastBytes;
 
     /// <summary>A client never frees the ticket of an id that its caller has chosen, so that caller leaves like one that is killed.</summary>
     private static async Task CheckLapseAsync(SimulationContext run)
@@ -142,7 +142,7 @@ internal sealed class SessionWorkload(int seed) : Workload(seed)
         IEnumerable<CommandId> kept =
             from replica in run.Cluster.Replicas
             from id in abandoned
-            from open in replica.Applier.Sessions.Find(id)?.Open.ToArray() ?? []
+            from open in replica.AppliedRing.Sessions.Find(id)?.Open.ToArray() ?? []
             select id with { Sequence = open.Sequence };
         return kept.All(abandoned.Contains) && run.Cluster.Replicas.All(replica => replica.View.Commands == 0);
     }

@@ -114,7 +114,7 @@ internal sealed class TimeWorkload(int seed) : Workload(seed)
         }
 
         static bool IsBusy(Node.Groups.GroupCore replica) => replica.Machine == nameof(Locker) && replica.Members.Role == Paxos.ReplicaRole.Voter
-            && (replica.Applier.Outbox.HasWork || replica.HasOpenTransactions || replica.Applier.States.Keys.Any(key => key != Locker.Office));
+            && (replica.AppliedRing.Outbox.HasWork || replica.HasOpenTransactions || replica.AppliedRing.States.Keys.Any(key => key != Locker.Office));
     }
 
     private async Task CheckGongsAsync(SimulationContext run)

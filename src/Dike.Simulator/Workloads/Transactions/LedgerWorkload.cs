@@ -101,7 +101,7 @@ internal sealed class LedgerWorkload(int seed) : Workload(seed)
     protected override async Task CheckAsync(SimulationContext run, bool isLast)
     {
         await (isLast ? _callers.RepeatAsync() : Task.CompletedTask).ConfigureAwait(true);
-        for (int look = 0; run.Cluster.Replicas.FirstOrDefault(replica => !replica.Applier.Transactions.IsIdle) is { } busy; look++)
+        for (int look = 0; run.Cluster.Replicas.FirstOrDefault(replica => !replica.AppliedRing.Transactions.IsIdle) is { } busy; look++)
         {
             run.Require(look < 600, $"Group {busy.Description.Group} keeps locks, waiters or records of transactions.");
             await PauseAsync(run, 100).ConfigureAwait(true);

@@ -101,7 +101,7 @@ internal sealed class UniqueWorkload : Workload
             await PauseAsync(run, 200).ConfigureAwait(true);
         }
 
-        if (!run.Cluster.Replicas.First(replica => replica.Machine == Machine).Applier.Type.HasUniqueRules)
+        if (!run.Cluster.Replicas.First(replica => replica.Machine == Machine).AppliedRing.Type.HasUniqueRules)
         {
             return;
         }
@@ -126,7 +126,7 @@ internal sealed class UniqueWorkload : Workload
 
     private static async Task<bool> HasOpenWorkAsync(SimulationContext run) =>
         (await RetryAsync(run, _ => run.Client.Handle(Asker).ReadAsync()).ConfigureAwait(true)).Open != 0
-        || run.Cluster.Replicas.Any(replica => replica.IsLeader && (replica.Applier.Timers.Count > 0 || replica.HasOpenTransactions));
+        || run.Cluster.Replicas.Any(replica => replica.IsLeader && (replica.AppliedRing.Timers.Count > 0 || replica.HasOpenTransactions));
 
     private static async Task<bool> IsRefusedAsync(Task call)
     {

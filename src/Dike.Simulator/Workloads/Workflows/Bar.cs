@@ -64,7 +64,7 @@ internal sealed class Bar
     private async Task AdmitAsync(SimulationContext run, Guest guest, bool mayStart)
     {
         ITab tab = run.Client.Tab(Tab.Key);
-        bool isKept = run.Cluster.Replicas.Any(replica => replica is { Machine: nameof(Tab), Applier.Tables.Level: >= FeatureLevels.KeptSignals });
+        bool isKept = run.Cluster.Replicas.Any(replica => replica is { Machine: nameof(Tab), AppliedRing.Tables.Level: >= FeatureLevels.KeptSignals });
 
         // A plain signal before the first start could keep its timer for weeks.
         bool isPlain = !mayStart && _guests.Count > 0;

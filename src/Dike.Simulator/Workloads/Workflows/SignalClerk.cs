@@ -16,8 +16,8 @@ internal sealed class SignalClerk(SimulationContext run)
     private IEnumerable<(GroupCore Replica, OutboxItem Letter)> Letters =>
         from replica in run.Cluster.Replicas
         where replica.IsLeader
-        from letter in replica.Applier.Outbox.DeadLetters.All
-        where replica.Applier.Contract.Find(letter.Method)?.Name.StartsWith(GeneratedCommands.SignalPrefix, StringComparison.Ordinal) == true
+        from letter in replica.AppliedRing.Outbox.DeadLetters.All
+        where replica.AppliedRing.Contract.Find(letter.Method)?.Name.StartsWith(GeneratedCommands.SignalPrefix, StringComparison.Ordinal) == true
         select (replica, letter);
 
     public async Task SweepAsync()
@@ -25,7 +25,7 @@ internal sealed class SignalClerk(SimulationContext run)
         List<string> ids = [];
         foreach ((GroupCore replica, OutboxItem letter) in Letters)
         {
-            ids.Add(new OutboxEntryId(replica.Applier.Description.Group.Value, letter.Sequence).ToString());
+            ids.Add(new OutboxEntryId(replica.AppliedRing.Description.Group.Value, letter.Sequence).ToString());
             if (replica.Machine == nameof(Tab))
             {
                 _guests[letter.Source.Sequence] = BitConverter.ToInt32(letter.Arguments.Span[^sizeof(int)..]);

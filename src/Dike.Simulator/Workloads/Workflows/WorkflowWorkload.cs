@@ -153,7 +153,7 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
         }
 
         static bool IsIdle(Node.Groups.GroupCore replica) =>
-            replica.Members.Role != Paxos.ReplicaRole.Voter || replica.Applier is { Outbox.HasWork: false, Timers.Count: 0 };
+            replica.Members.Role != Paxos.ReplicaRole.Voter || replica.AppliedRing is { Outbox.HasWork: false, Timers.Count: 0 };
     }
 
     /// <summary>That node continues suspended runs wherever it can. The others lose theirs at random and replay, and all must agree.</summary>

@@ -20,13 +20,13 @@ internal static class MemoryParts
         GroupCore[] groups = [.. table.Rings.Select(host => host.Core)];
         (string Name, long Bytes)[] parts =
         [
-            ("packed_states", groups.Sum(group => group.Applier.States.Pages?.Bytes ?? 0)),
-            ("decoded_objects", groups.Sum(group => group.Applier.States.Live.Bytes)),
-            ("indexes", groups.Sum(group => group.Applier.States.Indexes?.MemoryBytes ?? 0)),
-            ("sessions", groups.Sum(group => group.Applier.Sessions.Bytes)),
-            ("idempotency_records", groups.Sum(group => group.Applier.Tables.Disk is null ? group.Applier.Sessions.Idempotency.Bytes : 0)),
+            ("packed_states", groups.Sum(group => group.AppliedRing.States.Pages?.Bytes ?? 0)),
+            ("decoded_objects", groups.Sum(group => group.AppliedRing.States.Live.Bytes)),
+            ("indexes", groups.Sum(group => group.AppliedRing.States.Indexes?.MemoryBytes ?? 0)),
+            ("sessions", groups.Sum(group => group.AppliedRing.Sessions.Bytes)),
+            ("idempotency_records", groups.Sum(group => group.AppliedRing.Tables.Disk is null ? group.AppliedRing.Sessions.Idempotency.Bytes : 0)),
             ("log", table.All.Sum(host => host.Core.Log.BytesInMemory)),
-            ("undo_points", groups.Sum(group => group.Applier.States.Points?.Bytes ?? 0)),
+            ("undo_points", groups.Sum(group => group.AppliedRing.States.Points?.Bytes ?? 0)),
         ];
         (string Name, long Bytes)[] all =
         [
@@ -37,7 +37,7 @@ internal static class MemoryParts
         return new(all.Select(figure => KeyValuePair.Create($"{figure.Name}_mb", figure.Bytes / 1e6)))
         {
             ["resident_per_live"] = (double)resident / live,
-            ["live_keys"] = groups.Sum(group => group.Applier.States.Live.Count),
+            ["live_keys"] = groups.Sum(group => group.AppliedRing.States.Live.Count),
         };
     }
 }

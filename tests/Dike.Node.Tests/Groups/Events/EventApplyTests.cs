@@ -30,7 +30,7 @@ public sealed class EventApplyTests
 
     private readonly List<AppliedCommand> _applied = [];
     private readonly ArrayBufferWriter<byte> _log = new();
-    private Applier _applier = Make();
+    private AppliedRing _applier = Make();
     private long _time = Start;
     private ulong _calls;
 
@@ -141,7 +141,7 @@ public sealed class EventApplyTests
         Assert.Equal("ba", Keys);
     }
 
-    private static Applier Make() => new(
+    private static AppliedRing Make() => new(
         new GroupDescription(new GroupId(1), "criers", 0, [new GroupMember(new ReplicaId(1), 1, "node-1")], new ReplicaId(1)),
         new MachineType<Crier>(),
         Self,

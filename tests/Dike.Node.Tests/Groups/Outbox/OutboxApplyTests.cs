@@ -56,7 +56,7 @@ public sealed class OutboxApplyTests
 
     private readonly List<AppliedCommand> _applied = [];
     private readonly ArrayBufferWriter<byte> _log = new();
-    private Applier _applier = Make();
+    private AppliedRing _applier = Make();
     private long _time = Start;
     private ulong _calls;
 
@@ -230,7 +230,7 @@ public sealed class OutboxApplyTests
             Call = CallOf(new TransactionStep(0, "key", stale.Encode())),
             Command = stale,
             Now = default,
-            Applier = _applier,
+            AppliedRing = _applier,
             Options = new(),
             Outputs = new(),
             Node = null,
@@ -298,7 +298,7 @@ public sealed class OutboxApplyTests
         Assert.Equal((4, 0), (_applier.Timers.Schedules, Table.Effects.Count));
     }
 
-    private static Applier Make() => new(
+    private static AppliedRing Make() => new(
         new GroupDescription(new GroupId(1), "boxes", 0, [new GroupMember(new ReplicaId(1), 1, "node-1")], new ReplicaId(1)),
         new MachineType<Postbox>(),
         Self,

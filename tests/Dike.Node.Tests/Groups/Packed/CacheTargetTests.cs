@@ -27,7 +27,7 @@ public sealed class CacheTargetTests
         _type.Cache.Clock = () => _now += _importTime;
     }
 
-    private StateTable States => _group.Leader!.Core.Applier.States;
+    private StateTable States => _group.Leader!.Core.AppliedRing.States;
 
     [Fact]
     public void KeysThatAreWrittenOnce_StayPacked_AndTheBusyKeyLive()

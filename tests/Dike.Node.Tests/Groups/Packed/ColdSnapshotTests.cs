@@ -11,7 +11,7 @@ public sealed class ColdSnapshotTests
     private static readonly string[] Letters = ["\0", "a", "b", "\u00E9", "\uE000", "\uFFFD", "\U00010000", new('x', 200)];
 
     private readonly MachineType<Fragile> _type = new();
-    private readonly Applier _applier;
+    private readonly AppliedRing _applier;
 
     public ColdSnapshotTests()
     {
@@ -25,7 +25,7 @@ public sealed class ColdSnapshotTests
             group.CallLeader(caller.Command(add, 0, "first") with { Machine = nameof(Fragile) });
         }
 
-        _applier = group.Leader!.Core.Applier;
+        _applier = group.Leader!.Core.AppliedRing;
     }
 
     private StateTable States => _applier.States;
@@ -51,7 +51,7 @@ public sealed class ColdSnapshotTests
             }
 
             RestoredState loaded = SnapshotLoader.Load(ContentOf(writer), 1, _type);
-            var restored = new Applier(_applier.Description, _type, default);
+            var restored = new AppliedRing(_applier.Description, _type, default);
             restored.Restore(loaded);
 
             Assert.Equal(keys, restored.States.Keys, StringComparer.Ordinal);

@@ -18,7 +18,7 @@ public sealed class EvictionTests
         _caller = _group.NewCaller();
     }
 
-    private Applier Applier => _group.Leader!.Core.Applier;
+    private AppliedRing AppliedRing => _group.Leader!.Core.AppliedRing;
 
     [Theory]
     [InlineData(20, long.MaxValue, 20)]
@@ -31,12 +31,12 @@ public sealed class EvictionTests
         {
             Add($"key{step % 100}", 1);
             Add("busy", 0);
-            Assert.InRange(Applier.States.Live.Count, 1, mostLive + 2);
+            Assert.InRange(AppliedRing.States.Live.Count, 1, mostLive + 2);
         }
 
-        Assert.All(Applier.States.KeysFrom("key"), key => Assert.Equal(4, Look(key).Read()));
+        Assert.All(AppliedRing.States.KeysFrom("key"), key => Assert.Equal(4, Look(key).Read()));
         Assert.Same(Look("busy"), Look("busy"));
-        Assert.Equal(101, Applier.States.Count);
+        Assert.Equal(101, AppliedRing.States.Count);
     }
 
     [Fact]
@@ -44,12 +44,12 @@ public sealed class EvictionTests
     {
         (_level, _type.Cache.EvictsNow) = (3, () => true);
         Add("key", 1);
-        Assert.Equal(1, Applier.States.Live.Count);
+        Assert.Equal(1, AppliedRing.States.Live.Count);
 
         _level = FeatureLevels.Records;
         Add("other", 1);
 
-        Assert.Equal((0, 1L), (Applier.States.Live.Count, Look("key").Read()));
+        Assert.Equal((0, 1L), (AppliedRing.States.Live.Count, Look("key").Read()));
     }
 
     [Theory]
@@ -59,22 +59,22 @@ public sealed class EvictionTests
     {
         _type.Cache.EvictsNow = () => true;
         Add("key", value);
-        Assert.Equal(1, Applier.States.Live.Count);
+        Assert.Equal(1, AppliedRing.States.Live.Count);
 
         Add("key", -1);
 
-        Assert.Equal((0, value - 1), (Applier.States.Live.Count, Look("key").Read()));
+        Assert.Equal((0, value - 1), (AppliedRing.States.Live.Count, Look("key").Read()));
     }
 
     [Fact]
     public void Load_ImportsNothing_AndAFailedImportIsNeverACommandsResult()
     {
         Add("key", Fragile.Refused);
-        RestoredState loaded = SnapshotLoader.Load(RestoreEquivalenceTests.Write(Applier, 1), 1, _type);
-        var restored = new Applier(Applier.Description, _type, default);
+        RestoredState loaded = SnapshotLoader.Load(RestoreEquivalenceTests.Write(AppliedRing, 1), 1, _type);
+        var restored = new AppliedRing(AppliedRing.Description, _type, default);
         restored.Restore(loaded);
 
-        Assert.Equal(StateHash.Compute(Applier), StateHash.Compute(restored));
+        Assert.Equal(StateHash.Compute(AppliedRing), StateHash.Compute(restored));
         Assert.Equal(CallStatus.Failed, restored.Query(Call("key", 0, isQuery: true)).Status);
         var batch = BatchCodec.Encode(new BatchHeader(1, 0, 0, long.MaxValue, 0), [LogEntry.Command(Call("key", 1), default)]);
         string error = Assert.Throws<GroupHaltedException>(
@@ -90,13 +90,13 @@ public sealed class EvictionTests
         _type.Cache.EvictsNow = null;
         Scan scan = new Scan(ScanKind.Values, After: "a").Limited(1, skipsRejected: true);
 
-        StoredResult page = Scans.Run(Call("*", 0, isQuery: true) with { Arguments = default, Scan = scan }, scan, Applier, 0);
+        StoredResult page = Scans.Run(Call("*", 0, isQuery: true) with { Arguments = default, Scan = scan }, scan, AppliedRing, 0);
 
         Assert.Equal("01" + "0100000062" + "080000000100000000000000" + "0001", Convert.ToHexString(page.Value.Span));
-        Assert.Equal((-4, 0), (scan.ReadIndex, Applier.States.Live.Count));
+        Assert.Equal((-4, 0), (scan.ReadIndex, AppliedRing.States.Live.Count));
     }
 
-    private Fragile Look(string key) => (Fragile)Applier.States.Find(key, caches: false)!;
+    private Fragile Look(string key) => (Fragile)AppliedRing.States.Find(key, caches: false)!;
 
     private void Add(string key, long amount) => _group.CallLeader(Call(key, amount));
 

@@ -38,7 +38,7 @@ public sealed class PackedTablesTests
     {
         var group = new GroupHarness(1);
         group.CallLeader(group.NewCaller().Command(Ledger.Add, 1, "key"));
-        Applier applier = group.Leader!.Core.Applier;
+        AppliedRing applier = group.Leader!.Core.AppliedRing;
         for (int index = 0; index < 500; index++)
         {
             applier.Sessions.Idempotency.Put(Record((uint)index, index));

@@ -18,8 +18,8 @@ public sealed class LargeKeyTests
     private const int PageBytes = 512;
 
     private readonly VirtualRecords _store = new();
-    private Applier _stepped = null!;
-    private Applier _whole = null!;
+    private AppliedRing _stepped = null!;
+    private AppliedRing _whole = null!;
 
     public enum Keeping
     {
@@ -212,9 +212,9 @@ public sealed class LargeKeyTests
         Assert.Contains("changed outside a command", writer.Failure, StringComparison.Ordinal);
     }
 
-    private static SnapshotWriter Begin(Applier applier, int blockBytes = 64) => new(applier, 1, applier.Contract.Name, 0, blockBytes);
+    private static SnapshotWriter Begin(AppliedRing applier, int blockBytes = 64) => new(applier, 1, applier.Contract.Name, 0, blockBytes);
 
-    private static Applier ApplierOf(MachineType type) => new(
+    private static AppliedRing ApplierOf(MachineType type) => new(
         new GroupDescription(new GroupId(1), "ring", 0, [new GroupMember(new ReplicaId(1), 1, "node")], new ReplicaId(1)),
         type,
         new Holder(1, 1),

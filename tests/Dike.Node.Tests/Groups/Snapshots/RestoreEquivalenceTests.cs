@@ -36,13 +36,13 @@ public sealed class RestoreEquivalenceTests
             (steps, cut, levelAt) =>
             {
                 var log = new Log(levelAt);
-                Applier whole = Make(isShared);
+                AppliedRing whole = Make(isShared);
                 foreach (Step step in steps.Take(cut + 1))
                 {
                     Apply(whole, log, step);
                 }
 
-                Applier restored = Make(isShared);
+                AppliedRing restored = Make(isShared);
                 SnapshotContent content = Write(whole, 1);
                 RestoredState state = SnapshotLoader.Load(content, 1, Machine(isShared));
                 Assert.Equal(StateHash.Compute(whole), state.Hash);
@@ -69,7 +69,7 @@ public sealed class RestoreEquivalenceTests
             (before, during, budget, levelAt) =>
             {
                 var log = new Log(levelAt);
-                Applier applier = Make(isShared: false);
+                AppliedRing applier = Make(isShared: false);
                 foreach (Step step in before)
                 {
                     Apply(applier, log, step);
@@ -193,7 +193,7 @@ public sealed class RestoreEquivalenceTests
     internal static SnapshotContent Sample(int? levelAt = null)
     {
         var log = new Log(levelAt);
-        Applier applier = Make(isShared: false);
+        AppliedRing applier = Make(isShared: false);
         foreach (uint method in new[] { Ledger.Add, Ledger.AddThenReject, Ledger.Append, Ledger.AddFrom, Ledger.AppendLater })
         {
             Apply(applier, log, new Step(method, $"key-{method}", 1, 9, false));
@@ -202,7 +202,7 @@ public sealed class RestoreEquivalenceTests
         return Write(applier, int.MaxValue);
     }
 
-    internal static SnapshotContent Write(Applier applier, int budget)
+    internal static SnapshotContent Write(AppliedRing applier, int budget)
     {
         var writer = new SnapshotWriter(applier, 1, applier.Tables.Type.Contract.Name, applier.Schedule.BytesSince, BlockBytes);
         writer.Continue(budget);
@@ -216,14 +216,14 @@ public sealed class RestoreEquivalenceTests
     }
 
     /// <summary>What a state check at the last applied slot tells the others: a snapshot of that slot must tell the same.</summary>
-    private static Checkpoint CheckpointOf(Applier applier) =>
+    private static Checkpoint CheckpointOf(AppliedRing applier) =>
         new(applier.Applied, applier.Chain.Value, StateHash.Compute(applier));
 
-    private static string Describe(Applier applier) =>
+    private static string Describe(AppliedRing applier) =>
         $"{applier.Applied} {applier.LogTime} {applier.Version.Number} {applier.Chain.Value:x32} {StateHash.Compute(applier):x32} "
         + $"{applier.Schedule.BytesSince} {applier.Sessions.Horizon}";
 
-    private static void Apply(Applier applier, Log log, Step step)
+    private static void Apply(AppliedRing applier, Log log, Step step)
     {
         foreach (EntryBatch batch in log.Next(step, applier))
         {
@@ -231,7 +231,7 @@ public sealed class RestoreEquivalenceTests
         }
     }
 
-    private static string Apply(Applier applier, EntryBatch batch)
+    private static string Apply(AppliedRing applier, EntryBatch batch)
     {
         var applied = new List<AppliedCommand>();
         applier.Apply(batch, applied, new GroupOutputs());
@@ -239,7 +239,7 @@ public sealed class RestoreEquivalenceTests
             $"{command.Admission} {command.Result?.Status} {command.Result?.Slot} {command.Result?.Code} {Convert.ToHexString((command.Result?.Value ?? default).Span)}"));
     }
 
-    private static Applier Make(bool isShared) =>
+    private static AppliedRing Make(bool isShared) =>
         new(new GroupDescription(new GroupId(1), "ledger", 7, [], new ReplicaId(1)), Machine(isShared), Self, 8, new SnapshotSchedule(int.MaxValue, long.MaxValue), Founding);
 
     private static MachineType Machine(bool isShared) => isShared ? new MachineType<SharedLedger>() : new MachineType<Ledger>();
@@ -253,7 +253,7 @@ public sealed class RestoreEquivalenceTests
         private long _time = Start;
         private Slot _last;
 
-        public IEnumerable<EntryBatch> Next(Step step, Applier applier)
+        public IEnumerable<EntryBatch> Next(Step step, AppliedRing applier)
         {
             _time += step.IsLongAfter ? TimeSpan.FromMinutes(40).Ticks : TimeSpan.FromSeconds(1).Ticks;
             if (levelAt-- is 0 or -2)

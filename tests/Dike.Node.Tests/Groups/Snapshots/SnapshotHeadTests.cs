@@ -20,7 +20,7 @@ public sealed class SnapshotHeadTests
     private readonly MachineType<Ledger> _inMemory = new();
     private readonly MemorySnapshotStore _files = new();
     private readonly DraftHandle _draft = new(64);
-    private readonly Applier _source;
+    private readonly AppliedRing _source;
     private readonly SnapshotInfo _head;
 
     public SnapshotHeadTests()
@@ -29,7 +29,7 @@ public sealed class SnapshotHeadTests
         _onDisk.Disk = new RecordDisk(setup.Open(null!), setup, new IdleScheduler(), error => Assert.Fail(error.Message), 0);
         var group = new GroupHarness(1, options: new GroupOptions { ClusterLevel = () => FeatureLevels.Records }, machine: _onDisk);
         Array.ForEach(["a", "\uE000", "\U00010000"], key => group.CallLeader(group.NewCaller().Command(Ledger.Add, 7, key)));
-        _source = group.Leader!.Core.Applier;
+        _source = group.Leader!.Core.AppliedRing;
         _source.Sessions.Idempotency.Put(new IdempotencyRecord(5, long.MaxValue, default, StoredResult.Done(Slot.First, new byte[8])));
         var writer = new SnapshotWriter(_source, Group.Value, "Ledger", 0, blockBytes: 64);
         writer.Continue(int.MaxValue);
@@ -42,7 +42,7 @@ public sealed class SnapshotHeadTests
     {
         Assert.Null(Fetch(page => page));
         var saved = (SavedSnapshot)new SaveSnapshot(_draft, _head, [], _inMemory).Run(Group, _files)!;
-        var restored = new Applier(_source.Description, _inMemory, default);
+        var restored = new AppliedRing(_source.Description, _inMemory, default);
         restored.Restore(saved.State!);
 
         Assert.Equal((saved.State!.Hash, saved.State.Hash), (StateHash.Compute(_source), StateHash.Compute(restored)));

@@ -59,8 +59,8 @@ public sealed class SnapshotSpacingTests
         Call(nameof(Storehouse.Empty), "busy", 0);
         _harness.TickAll();
         HarnessNode[] followers = [.. _harness.Nodes.Where(node => !node.Core.IsLeader)];
-        Slot quiet = _harness.Leader!.Core.Applier.Applied;
-        _harness.RunUntil(() => _harness.Nodes.All(node => node.Core.Applier.Applied == quiet));
+        Slot quiet = _harness.Leader!.Core.AppliedRing.Applied;
+        _harness.RunUntil(() => _harness.Nodes.All(node => node.Core.AppliedRing.Applied == quiet));
 
         for (int ask = 0; ask < 3; ask++)
         {

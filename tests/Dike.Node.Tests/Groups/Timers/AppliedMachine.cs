@@ -16,7 +16,7 @@ internal sealed class AppliedMachine<T>
 
     public AppliedMachine(int level = FeatureLevels.Newest) => Apply(LogEntry.RaiseLevel(level));
 
-    public Applier Applier { get; } = new(
+    public AppliedRing AppliedRing { get; } = new(
         new GroupDescription(new GroupId(1), "ring", 0, [new GroupMember(new ReplicaId(1), 1, "node-1")], new ReplicaId(1)),
         new MachineType<T>(),
         Self);
@@ -25,7 +25,7 @@ internal sealed class AppliedMachine<T>
 
     public static uint TagOf(string method) => T.Contract.Methods.Single(one => one.Name == method).Tag;
 
-    public T? State(string key = "key") => (T?)Applier.States.Find(key);
+    public T? State(string key = "key") => (T?)AppliedRing.States.Find(key);
 
     public StoredResult Command(string method, long number = 0, string key = "key") =>
         Apply(LogEntry.Command(_caller.Command(TagOf(method), number) with { Key = key }, Self))!;
@@ -37,15 +37,15 @@ internal sealed class AppliedMachine<T>
         [new TransactionPart(new("ring", T.Contract.Name, steps[0].Key), [.. steps.Select(step => Step(step.Method, step.Number, step.Key))])]));
 
     public StoredResult Query(string method, string key = "key") =>
-        Applier.Query(_caller.Command(TagOf(method), 0) with { Key = key, Arguments = default }, Now.UtcTicks);
+        AppliedRing.Query(_caller.Command(TagOf(method), 0) with { Key = key, Arguments = default }, Now.UtcTicks);
 
     public static TransactionStep Step(string method, long number, string key) => new(TagOf(method), key, BitConverter.GetBytes(number));
 
     public void Fire(int most = int.MaxValue)
     {
-        for (; most > 0 && Applier.Timers.NextDue <= Now.UtcTicks; most--)
+        for (; most > 0 && AppliedRing.Timers.NextDue <= Now.UtcTicks; most--)
         {
-            Apply(LogEntry.FireTimer(Applier.Timers.DueAt(Now.UtcTicks).First(), Self));
+            Apply(LogEntry.FireTimer(AppliedRing.Timers.DueAt(Now.UtcTicks).First(), Self));
         }
     }
 
@@ -54,9 +54,9 @@ internal sealed class AppliedMachine<T>
         _applied.Clear();
         var header = new BatchHeader(T.Contract.Version, Now.UtcTicks, 42, TimeSpan.FromDays(100).Ticks, 100_000)
         {
-            Secret = Applier.Tables.Level >= FeatureLevels.KeyedIds ? new IdSecret(7) : null,
+            Secret = AppliedRing.Tables.Level >= FeatureLevels.KeyedIds ? new IdSecret(7) : null,
         };
-        Applier.Apply(new EntryBatch(Applier.Applied + 1, 1, EntryKind.Commands, BatchCodec.Encode(header, [entry])), _applied, new GroupOutputs());
+        AppliedRing.Apply(new EntryBatch(AppliedRing.Applied + 1, 1, EntryKind.Commands, BatchCodec.Encode(header, [entry])), _applied, new GroupOutputs());
         return _applied.LastOrDefault().Result;
     }
 }

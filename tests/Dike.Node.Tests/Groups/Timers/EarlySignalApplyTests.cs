@@ -41,10 +41,10 @@ public sealed class EarlySignalApplyTests
     {
         _lots.Command("Offer", 30);
         _lots.Now += TimeSpan.FromDays(2);
-        Assert.Null(_lots.Applier.Timers.NextDue);
+        Assert.Null(_lots.AppliedRing.Timers.NextDue);
 
-        _lots.Apply(LogEntry.FireTimer(Assert.Single(_lots.Applier.Timers.All).Id, default));
-        Assert.Equal((0, 1, 0), (_lots.Applier.Timers.Count, _lots.Applier.Outbox.Messages.Count, _lots.Applier.Outbox.DeadLetters.Count));
+        _lots.Apply(LogEntry.FireTimer(Assert.Single(_lots.AppliedRing.Timers.All).Id, default));
+        Assert.Equal((0, 1, 0), (_lots.AppliedRing.Timers.Count, _lots.AppliedRing.Outbox.Messages.Count, _lots.AppliedRing.Outbox.DeadLetters.Count));
     }
 
     [Fact]

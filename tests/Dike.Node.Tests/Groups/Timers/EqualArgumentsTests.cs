@@ -110,16 +110,16 @@ public sealed class EqualArgumentsTests
         machine.Command("Set", value);
         machine.Command("Stop", value + 1);
         machine.Command("SetAndStop", value);
-        Assert.Equal(2, machine.Applier.Timers.Count);
+        Assert.Equal(2, machine.AppliedRing.Timers.Count);
 
         machine.Apply(LogEntry.RaiseLevel(FeatureLevels.EqualArguments));
         machine.Command("Stop", value + 2);
-        Assert.Equal(2, machine.Applier.Timers.Count);
+        Assert.Equal(2, machine.AppliedRing.Timers.Count);
 
         machine.Command("Stop", value + 1);
         machine.Command("SetAndStop", value);
         Assert.Equal(CallStatus.Done, machine.Transact(("Set", value, "key"), ("Stop", value + 1, "key")).Status);
-        Assert.Equal(0, machine.Applier.Timers.Count);
+        Assert.Equal(0, machine.AppliedRing.Timers.Count);
     }
 
     [Theory]
@@ -133,10 +133,10 @@ public sealed class EqualArgumentsTests
         machine.Command("Repeat", value + 2);
         machine.Now += TimeSpan.FromMinutes(30);
         machine.Fire();
-        Assert.Equal((2, 1), (machine.Applier.Timers.Count, machine.State()!.Runs));
+        Assert.Equal((2, 1), (machine.AppliedRing.Timers.Count, machine.State()!.Runs));
 
         machine.Command("Stop", value);
-        Assert.Equal(1, machine.Applier.Timers.Count);
+        Assert.Equal(1, machine.AppliedRing.Timers.Count);
     }
 
     [Fact]
@@ -147,10 +147,10 @@ public sealed class EqualArgumentsTests
         machine.Command("Set", 0);
         machine.Now += TimeSpan.FromHours(3);
         machine.Fire();
-        Assert.Equal(DateTimeOffset.UnixEpoch.AddHours(1), Assert.Single(machine.Applier.Outbox.DeadLetters.All).DueAt);
+        Assert.Equal(DateTimeOffset.UnixEpoch.AddHours(1), Assert.Single(machine.AppliedRing.Outbox.DeadLetters.All).DueAt);
 
         machine.Command("Stop", 1);
 
-        Assert.Equal(0, machine.Applier.Outbox.DeadLetters.Count);
+        Assert.Equal(0, machine.AppliedRing.Outbox.DeadLetters.Count);
     }
 }

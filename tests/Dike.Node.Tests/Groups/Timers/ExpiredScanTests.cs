@@ -49,7 +49,7 @@ public sealed class ExpiredScanTests
     {
         Fill(expired: 3);
 
-        Assert.Equal(4, _badges.Applier.States.Count);
+        Assert.Equal(4, _badges.AppliedRing.States.Count);
         Assert.Equal(1, BitConverter.ToInt64(Run(new Scan(ScanKind.Count)).Value.Span));
         Assert.Equal(1, BitConverter.ToInt64(Run(new Scan(ScanKind.IndexCount) { Index = Everyone }).Value.Span));
         foreach (ScanKind kind in (ScanKind[])[ScanKind.IndexKeys, ScanKind.IndexValues])
@@ -99,7 +99,7 @@ public sealed class ExpiredScanTests
 
         _badges.Now += TimeSpan.FromDays(1);
         _badges.Command("Issue", 2, "live");
-        while (_badges.Applier.States.Indexes!.BuildSlice())
+        while (_badges.AppliedRing.States.Indexes!.BuildSlice())
         {
         }
     }
@@ -108,6 +108,6 @@ public sealed class ExpiredScanTests
     {
         Call call = Calls.Query(AppliedMachine<VisitorBadge>.TagOf("User")) with { Scan = scan };
         long now = _badges.Now.UtcTicks;
-        return scan.Index is null ? Scans.Run(call, scan, _badges.Applier, now) : IndexReads.Run(call, scan, _badges.Applier, now);
+        return scan.Index is null ? Scans.Run(call, scan, _badges.AppliedRing, now) : IndexReads.Run(call, scan, _badges.AppliedRing, now);
     }
 }

@@ -77,7 +77,7 @@ public sealed class LateExpiryTests
         Assert.Equal((1, 0), (_visits.State()!.Pages(), LastCommands()));
         Assert.Equal("not-found", _visits.Command("Renew").Code);
         _visits.Fire();
-        Assert.Equal((0, 0, 1), (_visits.Applier.States.Count, _visits.Applier.Timers.Count, LastCommands()));
+        Assert.Equal((0, 0, 1), (_visits.AppliedRing.States.Count, _visits.AppliedRing.Timers.Count, LastCommands()));
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class LateExpiryTests
         _visits.Fire();
 
         Assert.Equal((1, 1), (_visits.State()!.Pages(), LastCommands()));
-        Assert.Equal(3, _visits.Applier.Outbox.Messages.All.Select(message => new Guid(message.Arguments.Span)).Distinct().Count());
+        Assert.Equal(3, _visits.AppliedRing.Outbox.Messages.All.Select(message => new Guid(message.Arguments.Span)).Distinct().Count());
     }
 
     [Fact]
@@ -123,7 +123,7 @@ public sealed class LateExpiryTests
         OpenAndWait(1, minutes: 1440);
 
         Assert.Equal("not-found", _visits.Transact(("Open", 1, "other"), ("Renew", 1, "key")).Code);
-        Assert.Equal((0, 2), (_visits.Applier.States.Count, LastCommands()));
+        Assert.Equal((0, 2), (_visits.AppliedRing.States.Count, LastCommands()));
     }
 
     [Fact]
@@ -136,7 +136,7 @@ public sealed class LateExpiryTests
         _visits.Apply(LogEntry.Receive(default, "key"));
 
         Assert.Null(_visits.State());
-        Assert.Contains("not-found", Assert.Single(_visits.Applier.Outbox.DeadLetters.All).Failure, StringComparison.Ordinal);
+        Assert.Contains("not-found", Assert.Single(_visits.AppliedRing.Outbox.DeadLetters.All).Failure, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -201,7 +201,7 @@ public sealed class LateExpiryTests
         Assert.Equal(hits, throttle.State()!.Hits());
     }
 
-    private int LastCommands() => _visits.Applier.Outbox.Messages.All.Count(message => message.PeerKey == "left");
+    private int LastCommands() => _visits.AppliedRing.Outbox.Messages.All.Count(message => message.PeerKey == "left");
 
     private void OpenAndWait(int page, int minutes)
     {

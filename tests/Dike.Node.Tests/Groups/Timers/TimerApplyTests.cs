@@ -14,7 +14,7 @@ public sealed class TimerApplyTests
     private readonly GroupOutputs _outputs = new();
     private readonly List<AppliedCommand> _applied = [];
     private readonly Caller _caller = new(Start, 1);
-    private Applier _applier = CreateApplier();
+    private AppliedRing _applier = CreateApplier();
 
     [Fact]
     public void FireTimer_SeveralTimes_RunsItOnce()
@@ -109,7 +109,7 @@ public sealed class TimerApplyTests
         Assert.Equal(inOrder, timers.DueAt(5));
     }
 
-    private static Applier CreateApplier() => new(
+    private static AppliedRing CreateApplier() => new(
         new GroupDescription(new GroupId(1), "ledger", 0, [new GroupMember(new ReplicaId(1), 1, "node-1")], new ReplicaId(1)),
         new MachineType<Ledger>(),
         Self);

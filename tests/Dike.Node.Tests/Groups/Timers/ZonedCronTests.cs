@@ -33,7 +33,7 @@ public sealed class ZonedCronTests
     {
         var lastRun = new DateTimeOffset(2027, 3, 28, 0, 45, 0, TimeSpan.Zero);
         var machine = new AppliedMachine<Reminders> { Now = lastRun.AddDays(10) };
-        TimerTable timers = machine.Applier.Timers;
+        TimerTable timers = machine.AppliedRing.Timers;
         timers.Add(new PendingTimer(new(machine.Now.UtcTicks, Slot.First, 0), "key", AppliedMachine<Reminders>.TagOf("Price"), new byte[16])
         {
             Every = new Recurrence(0, "*/15 * * * *", "Europe/Dublin"),

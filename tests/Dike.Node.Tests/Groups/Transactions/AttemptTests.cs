@@ -22,7 +22,7 @@ public sealed class AttemptTests : FastWorld
         Assert.Equal([1, 2, 3], ValuesOf(World.Await(sent)));
         Assert.Equal(before.Value + 1, sent.Result.Slot);
         Assert.Equal([1, 2, 3], ValuesOf(World.Call(call)));
-        Assert.Equal(1, World.Of("2").Leader!.Core.Applier.Sessions.Count);
+        Assert.Equal(1, World.Of("2").Leader!.Core.AppliedRing.Sessions.Count);
     }
 
     [Fact]

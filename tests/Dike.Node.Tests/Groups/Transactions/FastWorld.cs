@@ -28,7 +28,7 @@ public abstract class FastWorld
     private protected static long[] ValuesOf(CallResult result) =>
         [.. result.Value.ToArray().Chunk(sizeof(int) + sizeof(long)).Select(value => BitConverter.ToInt64(value, sizeof(int)))];
 
-    private protected TransactionTable TableOf(string key) => World.Of(key).Leader!.Core.Applier.Transactions;
+    private protected TransactionTable TableOf(string key) => World.Of(key).Leader!.Core.AppliedRing.Transactions;
 
     private protected Letter AwaitLetter(Predicate<Letter> matches)
     {

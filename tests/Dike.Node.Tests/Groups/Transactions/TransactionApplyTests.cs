@@ -18,7 +18,7 @@ public sealed class TransactionApplyTests
     private readonly GroupOutputs _outputs = new();
     private readonly List<AppliedCommand> _applied = [];
     private readonly Caller _caller = new(Start, 1);
-    private Applier _applier = Make(new MachineType<Ledger>());
+    private AppliedRing _applier = Make(new MachineType<Ledger>());
     private TimeSpan _passed;
 
     private TransactionTable Table => _applier.Transactions;
@@ -316,7 +316,7 @@ public sealed class TransactionApplyTests
     public void Apply_AMessageOfAnotherBuild_Halts() =>
         Assert.Contains("kind 99", Assert.Throws<GroupHaltedException>(() => Apply(LogEntry.OfLeader(Self, new byte[] { 99 }))).Message, StringComparison.Ordinal);
 
-    private static Applier Make(MachineType type) => new(
+    private static AppliedRing Make(MachineType type) => new(
         new GroupDescription(new GroupId(1), "ledger", 0, [], new ReplicaId(1)), type, Self, founding: new LogConfiguration(new ConfigurationId(1), [new Member(new ReplicaId(1), 1, "node-1", 100)]));
 
     private static PreparePart Part(TransactionId id, params TransactionStep[] steps) => new(id, id with { Slot = 0 }, new CommandId(1, 2, 3), AddressOf("9a"), [.. steps]);

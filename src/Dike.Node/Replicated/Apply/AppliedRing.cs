@@ -11,7 +11,7 @@ namespace Dike.Node.Replicated;
 /// Owns the replicated state of one group, which depends on the decided log alone, and hands each of its entries to the rules of its kind.
 /// What the rings of a log share is in its <see cref="AppliedLog"/>.
 /// </summary>
-internal sealed class Applier
+internal sealed class AppliedRing
 {
     /// <summary>A leader that falls further behind with its releases leaves the rest to the sweep.</summary>
     private const int MostLostValues = 65_536;
@@ -36,7 +36,7 @@ internal sealed class Applier
     /// <param name="schedule">When snapshots are due.</param>
     /// <param name="founding">The first configuration; unknown to a newcomer that was invited into a later one.</param>
     /// <param name="notes">Told of each handler that runs.</param>
-    public Applier(
+    public AppliedRing(
         GroupDescription description,
         MachineType type,
         Holder self,
@@ -54,7 +54,7 @@ internal sealed class Applier
         Adopt(RecordTable.Of(type, description.Group.Value));
     }
 
-    private Applier(Applier host, HostedRing ring, MachineType type)
+    private AppliedRing(AppliedRing host, HostedRing ring, MachineType type)
     {
         _notes = host._notes;
         _description = host._description with { Group = new GroupId(ring.Group), Ring = ring.Name };
@@ -182,10 +182,10 @@ internal sealed class Applier
     public List<UniqueValue>? LostValues { get; set; }
 
     /// <summary>An empty applier of the same group, for a dry run. It is the holder of no request.</summary>
-    public Applier CreateScratch() => new(_description, _type, self: default, notes: _notes) { InheritedThrough = long.MaxValue };
+    public AppliedRing CreateScratch() => new(_description, _type, self: default, notes: _notes) { InheritedThrough = long.MaxValue };
 
     /// <summary>For <see cref="LogRings"/>.</summary>
-    public Applier CreateHosted(HostedRing ring, MachineType type) => new(this, ring, type);
+    public AppliedRing CreateHosted(HostedRing ring, MachineType type) => new(this, ring, type);
 
     /// <summary>Whether this replica runs the delegates of the entry that is being applied.</summary>
     public bool Holds(Holder holder) => holder == _self && Applied.Value >= InheritedThrough;
@@ -246,7 +246,7 @@ internal sealed class Applier
     /// <inheritdoc cref="UndoPoints.ReleaseLog"/>
     public void ReleaseLog(bool isFinal = false)
     {
-        foreach (Applier ring in Rings.All)
+        foreach (AppliedRing ring in Rings.All)
         {
             ring._runner.Points.ReleaseLog(isFinal);
         }
