@@ -92,16 +92,16 @@ check() {
     echo "Ran $name in $((SECONDS - start)) s."
 }
 
-tool=src/Dike.Cli/bin/Debug/net10.0/Dike.Cli.dll
-dike() { DOTNET_GCgen0size=0x10000000 dotnet "$tool" "$@"; }
+program=tests/Dike.Simulator/bin/Debug/net10.0/Dike.Simulator.dll
+simulator() { DOTNET_GCgen0size=0x10000000 dotnet "$program" "$@"; }
 
 # The same seeds every time: what fails here failed because of the change. Other seeds are for long runs.
 simulate() {
-    dike simulate --seeds "$1" --from 1 --shrink-runs 100 --trace "$scratch/simulation.trace"
+    simulator --seeds "$1" --from 1 --shrink-runs 100 --trace "$scratch/simulation.trace"
 }
 
 simulate_nodes() {
-    dike simulate "$1" --seeds "$2" "${@:3}"
+    simulator "$1" --seeds "$2" "${@:3}"
 }
 
 finish() {

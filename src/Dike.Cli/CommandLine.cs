@@ -13,8 +13,8 @@ namespace Dike.Cli;
 /// <param name="verbs">The verbs.</param>
 internal sealed class CommandLine(Terminal terminal, IReadOnlyList<ICliVerb> verbs)
 {
-    // A seed that is running when Ctrl+C comes is ended first; the slowest take a few seconds.
-    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(60);
+    /// <summary>How long a verb may take to end after Ctrl+C.</summary>
+    public static TimeSpan StopTimeout { get; } = TimeSpan.FromSeconds(60);
 
     /// <summary>Runs the program.</summary>
     /// <param name="arguments">The command line, without the program's name.</param>
@@ -25,7 +25,7 @@ internal sealed class CommandLine(Terminal terminal, IReadOnlyList<ICliVerb> ver
         // The parser's own message would repeat the value.
         if (arguments.TakeWhile(word => word != "--").Any(word => word.Split('=', ':')[0] is "--secret" or "--token"))
         {
-            return await RefuseAsync([SecretSource.NoArgument]);
+            return await RefuseAsync(terminal, [SecretSource.NoArgument]);
         }
 
         var help = new HelpOption { Action = new HelpText() };
@@ -41,10 +41,18 @@ internal sealed class CommandLine(Terminal terminal, IReadOnlyList<ICliVerb> ver
         ParserConfiguration syntax = arguments is ["call" or "watch" or "events" or "workflows" or "import" or "export" or "sql", ..]
             ? new() { ResponseFileTokenReplacer = null, EnablePosixBundling = false }
             : new();
-        ParseResult parsed = root.Parse(arguments, syntax);
+
+        // sql handles signals itself, because Ctrl+C at its prompt ends only the statement.
+        TimeSpan? stopTimeout = arguments is ["sql", ..] ? null : StopTimeout;
+        return await InvokeAsync(terminal, root.Parse(arguments, syntax), stopTimeout, cancellationToken);
+    }
+
+    /// <summary>Runs a parsed command line, or says what is wrong with it.</summary>
+    public static async Task<int> InvokeAsync(Terminal terminal, ParseResult parsed, TimeSpan? stopTimeout, CancellationToken cancellationToken)
+    {
         if (parsed.Errors.Count > 0)
         {
-            return await RefuseAsync([.. parsed.Errors.Select(error => error.Message)]);
+            return await RefuseAsync(terminal, [.. parsed.Errors.Select(error => error.Message)]);
         }
 
         var streams = new InvocationConfiguration
@@ -52,9 +60,7 @@ internal sealed class CommandLine(Terminal terminal, IReadOnlyList<ICliVerb> ver
             Output = terminal.Output,
             Error = terminal.Error,
             EnableDefaultExceptionHandler = false,
-
-            // sql handles signals itself, because Ctrl+C at its prompt ends only the statement.
-            ProcessTerminationTimeout = arguments is ["sql", ..] ? null : StopTimeout,
+            ProcessTerminationTimeout = stopTimeout,
         };
         try
         {
@@ -62,11 +68,11 @@ internal sealed class CommandLine(Terminal terminal, IReadOnlyList<ICliVerb> ver
         }
         catch (UsageException error)
         {
-            return await RefuseAsync([error.Message]);
+            return await RefuseAsync(terminal, [error.Message]);
         }
     }
 
-    private async Task<int> RefuseAsync(IReadOnlyList<string> messages)
+    private static async Task<int> RefuseAsync(Terminal terminal, IReadOnlyList<string> messages)
     {
         foreach (string message in messages)
         {

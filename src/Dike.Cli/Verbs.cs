@@ -1,6 +1,4 @@
 using Dike.Cli.Commands;
-using Dike.Testing.Measures;
-using Dike.Testing.Simulation;
 
 namespace Dike.Cli;
 
@@ -33,7 +31,6 @@ internal static class Verbs
         ["retry"] = terminal => new RetryCommand(terminal),
         ["go-on"] = terminal => new GoOnCommand(terminal),
         ["recover"] = terminal => new RecoverCommand(terminal),
-        ["simulate"] = terminal => new SimulateCommand(terminal, Simulator.Run, MeasureRun.Run, Environment.CurrentDirectory),
     };
 
     public static ICliVerb[] All(Terminal terminal) => [.. ByName.Values.Select(make => make(terminal)), .. new ClusterCommands(terminal).Verbs];

@@ -10,7 +10,7 @@ namespace Dike.Cli.Tests;
 /// </summary>
 public sealed class KioskNode : IAsyncLifetime
 {
-    private readonly RecordedCommandLine _files = new(_ => null);
+    private readonly RecordedCommandLine _files = new();
     private DikeNode? _node;
 
     public ConcurrentQueue<AccessRequest> Judged { get; } = [];

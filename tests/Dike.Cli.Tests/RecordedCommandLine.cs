@@ -1,39 +1,15 @@
 using System.Globalization;
 using Dike.Cli.Commands;
-using Dike.Testing.Measures;
-using Dike.Testing.Simulation;
-using Dike.Testing.Swarm;
-using Dike.Testing.Tests.Swarm;
 
 namespace Dike.Cli.Tests;
 
-/// <summary>The program in this process: its streams are texts, its simulator is a function of the plan, its traces go to a directory of its own.</summary>
+/// <summary>The program in this process: its streams are strings, and it has a directory of its own.</summary>
 internal sealed class RecordedCommandLine : IDisposable
 {
     private readonly StringWriter _output = new(CultureInfo.InvariantCulture) { NewLine = "\n" };
     private readonly StringWriter _error = new(CultureInfo.InvariantCulture) { NewLine = "\n" };
-    private readonly PlanRunner _runner;
 
-    public RecordedCommandLine(Func<FaultPlan, string?> failureOf)
-        : this((plan, trace) =>
-        {
-            trace?.Invoke($"begins with {plan.Faults.Length} faults");
-            trace?.Invoke("ends");
-            return FakeRuns.Clean(plan) with { Failure = failureOf(plan) };
-        })
-    {
-    }
-
-    public RecordedCommandLine(PlanRunner runner)
-    {
-        _runner = runner;
-        Directory = System.IO.Directory.CreateTempSubdirectory("dike-cli-").FullName;
-    }
-
-    public string Directory { get; }
-
-    /// <summary>What <c>--figures</c> gives.</summary>
-    public Func<MeasureOptions, Action<string>, Measured> Measure { get; init; } = static (_, _) => throw new MeasurementFailedException("nothing was to be measured");
+    public string Directory { get; } = System.IO.Directory.CreateTempSubdirectory("dike-cli-").FullName;
 
     /// <summary>What a person at the terminal types. Null if there is none.</summary>
     public TextReader? Answers { get; init; }
@@ -50,7 +26,7 @@ internal sealed class RecordedCommandLine : IDisposable
         ICliVerb[] verbs =
         [
             new PurgeCommand(terminal), new BackupCommand(terminal),
-            new SimulateCommand(terminal, _runner, Measure, Directory), new LogCommand(terminal), new SkipCommand(terminal), new RetryCommand(terminal), new GoOnCommand(terminal),
+            new LogCommand(terminal), new SkipCommand(terminal), new RetryCommand(terminal), new GoOnCommand(terminal),
             new StatusCommand(terminal), new RecoverCommand(terminal), new ContractCommand(terminal), new CertsCommand(terminal),
             new OutboxCommand(terminal), new ConsumersCommand(terminal), new WatchCommand(terminal), new EventsCommand(terminal),
             new KeysCommand(terminal), new StateCommand(terminal), new WorkflowsCommand(terminal),

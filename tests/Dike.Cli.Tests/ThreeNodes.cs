@@ -27,7 +27,7 @@ internal sealed class ThreeNodes(RecordedCommandLine cli) : IAsyncDisposable
         long start = TimeProvider.System.GetTimestamp();
         while (true)
         {
-            using var cli = new RecordedCommandLine(_ => null);
+            using var cli = new RecordedCommandLine();
             int code = await cli.RunAsync(arguments);
             if (isExpected(code, cli.Output))
             {

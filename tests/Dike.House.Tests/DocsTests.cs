@@ -149,7 +149,6 @@ public sealed partial class DocsTests
         [
             .. from file in Repository.SourcesBelow("src")
                where !file.Path.StartsWith("src/Dike.Testing/", StringComparison.Ordinal)
-               where !file.Path.StartsWith("src/Dike.Simulator/", StringComparison.Ordinal)
                from node in file.Unit.DescendantNodes()
                where IsRefusal(node)
                let text = TextOf(node)

@@ -38,7 +38,7 @@ public sealed class PackageTests(LocalFeed feed)
     }
 
     [SlowFact]
-    public async Task Simulator_ShipsInTheTool_AndNoPackageDependsOnIt()
+    public async Task Simulator_ShipsInNoPackage()
     {
         string unpacked = feed.MakeDirectory("unpacked");
         CancellationToken token = TestContext.Current.CancellationToken;
@@ -47,11 +47,8 @@ public sealed class PackageTests(LocalFeed feed)
             await ZipFile.ExtractToDirectoryAsync(package, Path.Combine(unpacked, Path.GetFileName(package)), token);
         }
 
-        // Dike.Sql includes the tool.
-        string simulator = Assert.Single(
-            Directory.GetFiles(unpacked, "Dike.Simulator.dll", SearchOption.AllDirectories),
-            file => !file.Contains("Dike.Sql.", StringComparison.Ordinal));
-        await feed.DotnetAsync(Path.GetDirectoryName(simulator)!, 0, "Dike.Cli.dll", "simulate", "--seeds", "1", "--from", "1");
+        Assert.NotEmpty(Directory.GetFiles(unpacked, "Dike.Cli.dll", SearchOption.AllDirectories));
+        Assert.Empty(Directory.GetFiles(unpacked, "Dike.Simulator.dll", SearchOption.AllDirectories));
         Assert.All(
             Directory.GetFiles(unpacked, "*.nuspec", SearchOption.AllDirectories),
             manifest => Assert.DoesNotContain("Dike.Simulator", File.ReadAllText(manifest), StringComparison.Ordinal));

@@ -29,7 +29,7 @@ internal sealed class ScratchTree : IDisposable
         {
             tree.Copy(repository);
             tree.Plant(bugs);
-            await tree.BuildAsync("src/Dike.Cli", cancellationToken);
+            await tree.BuildAsync("tests/Dike.Simulator", cancellationToken);
             foreach (string test in tests)
             {
                 await tree.BuildAsync($"tests/{test}", cancellationToken);
@@ -46,7 +46,7 @@ internal sealed class ScratchTree : IDisposable
 
     /// <summary>Runs the simulator's command line.</summary>
     public Task<ProcessResult> SimulateAsync(string? bug, IEnumerable<string> arguments, TimeSpan limit, CancellationToken cancellationToken) =>
-        RunAsync("src/Dike.Cli", "Dike.Cli", bug, arguments.Prepend("simulate"), limit, cancellationToken);
+        RunAsync("tests/Dike.Simulator", "Dike.Simulator", bug, arguments, limit, cancellationToken);
 
     /// <summary>Runs a test program.</summary>
     public Task<ProcessResult> TestAsync(string? bug, TestProgram tests, TimeSpan limit, CancellationToken cancellationToken) =>

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Dike.Cli.Log;
-using Dike.Cli.Simulation;
 using Dike.Client;
 using Dike.Node.Backups;
 using Dike.Storage.Files;

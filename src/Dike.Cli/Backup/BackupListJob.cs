@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Dike.Cli.Simulation;
 using static System.FormattableString;
 
 namespace Dike.Cli.Backup;

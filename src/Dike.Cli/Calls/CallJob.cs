@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Dike.Cli.Simulation;
 using Dike.Compatibility;
 using Dike.Json;
 using Dike.Migration;

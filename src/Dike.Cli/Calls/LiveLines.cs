@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Dike.Cli.Simulation;
 using Dike.Client;
 using Dike.Compatibility;
 using Dike.Json;

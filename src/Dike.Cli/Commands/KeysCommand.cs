@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using Dike.Cli.Simulation;
 using Dike.Client;
 using Dike.Inspection;
 

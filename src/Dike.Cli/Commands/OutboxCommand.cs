@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Text;
 using System.Text.Json;
-using Dike.Cli.Simulation;
 using Dike.Cli.Status;
 using Dike.Outboxes;
 using Dike.Wire;

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.Json;
-using Dike.Cli.Simulation;
 using static System.FormattableString;
 
 namespace Dike.Cli.Commands;

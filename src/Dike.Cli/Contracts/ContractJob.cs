@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Dike.Cli.Simulation;
 using Dike.Compatibility;
 
 namespace Dike.Cli.Contracts;

@@ -37,7 +37,6 @@ internal static class ExitCodeText
         "workflows show" => "The key has no workflow, or it could not be read.",
         "log inspect" or "log verify" => "Damage was found, or the run was interrupted.",
         "recover" => "The data is damaged, or the recovery did not finish: run it again.",
-        "simulate" => "A seed failed, too few counted, a rare branch was missed, or interrupted.",
         _ => "Failed, refused or not finished. The output says why.",
     };
 

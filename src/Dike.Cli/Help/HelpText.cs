@@ -18,7 +18,7 @@ internal sealed class HelpText : SynchronousCommandLineAction
           watch     Follow a query's value      rings      Create, split or delete rings
           events    Follow a ring's events      routes     List partitions and leaders
           contract  Compare two builds          rebalance  Follow or pause replica moves
-          simulate  Test Dike under faults      move       Move a replica
+                                                move       Move a replica
                                                 transfer   Change a partition's leader
         Data                                    snapshot   Save snapshots, compact logs
           keys      List or look up keys        certs      Create TLS certificates

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Dike.Cli.Simulation;
 using Dike.Node.Identity;
 using Dike.Storage;
 using Dike.Storage.Files;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Dike.Cli.Simulation;
 using Dike.Node.Recovery;
 
 namespace Dike.Cli.Recovery;

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Dike.Cli.Log;
-using Dike.Cli.Simulation;
 using Dike.Client;
 using Dike.Wire;
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Dike.Cli.Simulation;
 using Dike.Client;
 using static System.FormattableString;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using Dike.Cli.Simulation;
 
 namespace Dike.Cli.Slots;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Dike.Cli.Simulation;
 using Dike.Workflows;
 
 namespace Dike.Cli.Workflows;

@@ -141,7 +141,7 @@ public sealed class IndexAccessTests(InvoiceNode fixture) : IClassFixture<Invoic
 
     private async Task<string> KeysAsync(int code, string caller, string line)
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         Assert.True(await cli.RunAsync(["keys", "Invoice", .. line.Split(' '), .. fixture.Node.As(caller)]) == code, cli.Output + cli.Error);
         return cli.Output + cli.Error;
     }

@@ -45,7 +45,7 @@ public sealed class SizeAccessTests(KioskNode node) : IClassFixture<KioskNode>
 
     private async Task<string> StatusAsync(string caller, params string[] options)
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         await cli.RunAsync(["status", .. options, .. node.As(caller)]);
         return cli.Output;
     }

@@ -9,7 +9,7 @@ public sealed class BackupLocationTests : IDisposable
 {
     private const string First = "00000001-20250102T000000.000Z-0123456789abcdef.dikebak";
 
-    private readonly RecordedCommandLine _files = new(_ => null);
+    private readonly RecordedCommandLine _files = new();
 
     [SlowFact]
     public Task Folder_IsFilledPrunedListedAndRestored() => BackupRoundTrip.RunAsync(_files.PathOf("my backups"));

@@ -15,7 +15,7 @@ internal static class BackupRoundTrip
 
     public static async Task RunAsync(string location)
     {
-        using var first = new RecordedCommandLine(_ => null);
+        using var first = new RecordedCommandLine();
         await using (var old = new ThreeNodes(first) { Configure = options => Configure(options, location, "1s") })
         {
             await old.StartAsync();
@@ -27,7 +27,7 @@ internal static class BackupRoundTrip
             await UntilAsync(text => (DateTimeOffset)JsonNode.Parse(text)![0]!["createdAt"]! > written, "backup", "list", location, "--json");
         }
 
-        using var second = new RecordedCommandLine(_ => null);
+        using var second = new RecordedCommandLine();
         await using var fresh = new ThreeNodes(second) { Configure = options => Configure(options, location, "1h", waits: true) };
         await fresh.StartAsync();
         string node = $"--node={fresh.AddressOf(0)}";
@@ -54,7 +54,7 @@ internal static class BackupRoundTrip
 
     public static async Task<string> ExpectAsync(int code, string text, params string[] arguments)
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         int actual = await cli.RunAsync(["backup", .. arguments]);
         Assert.True(actual == code && (cli.Output + cli.Error).Contains(text, StringComparison.Ordinal), $"{actual}: {cli.Output}{cli.Error}");
         return cli.Output;
@@ -67,7 +67,7 @@ internal static class BackupRoundTrip
         using var ticks = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
         for (int tries = 0; await ticks.WaitForNextTickAsync(Token); tries++)
         {
-            using var cli = new RecordedCommandLine(_ => null);
+            using var cli = new RecordedCommandLine();
             await cli.RunAsync(arguments);
             if (isExpected(cli.Output))
             {

@@ -12,7 +12,7 @@ public sealed class RestoreCommandTests
     [Fact]
     public async Task Warnings_NeedAYesFromTheScriptOrTheTerminal_AndErasedKeysStayOut()
     {
-        using RecordedCommandLine first = new(_ => null), second = new(_ => null);
+        using RecordedCommandLine first = new(), second = new();
         string file = first.PathOf("kiosks.dikebak"), list = first.PathOf("erased.txt");
         await using (var old = new ThreeNodes(first) { Configure = Configure })
         {
@@ -48,7 +48,7 @@ public sealed class RestoreCommandTests
     private static async Task<int> AnswerAsync(string answer, string[] arguments)
     {
         using var keyboard = new StringReader(answer + "\n");
-        using var cli = new RecordedCommandLine(_ => null) { Answers = keyboard };
+        using var cli = new RecordedCommandLine() { Answers = keyboard };
         int code = await cli.RunAsync(["backup", .. arguments]);
         Assert.Contains("Warning: The backup lacks ring 'annex'", cli.Output, StringComparison.Ordinal);
         Assert.Contains("Restore? [y/N]", cli.Error, StringComparison.Ordinal);

@@ -6,7 +6,7 @@ public sealed class CertsCommandTests : IDisposable
 {
     private const string Token = "0123456789abcdef";
 
-    private readonly RecordedCommandLine _cli = new(_ => null);
+    private readonly RecordedCommandLine _cli = new();
 
     public void Dispose() => _cli.Dispose();
 

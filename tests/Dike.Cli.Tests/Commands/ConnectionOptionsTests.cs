@@ -25,7 +25,7 @@ public sealed class ConnectionOptionsTests
     [InlineData("--tls-cert ca.crt --tls-key ca.key --tls-nodes dike-*", null)]
     public async Task CertificateFlag_WithARole_OverridesTheTokenVariable(string arguments, string? token)
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         await cli.RunAsync("certs", cli.Directory, "--admins", "ops");
         await File.WriteAllLinesAsync(cli.PathOf("token.txt"), ["from-file"], TestContext.Current.CancellationToken);
         string[] flags = [.. $"--tls-ca ca.crt {arguments}".Trim().Split(' ').Select(word => Path.HasExtension(word) ? cli.PathOf(word) : word)];
@@ -37,7 +37,7 @@ public sealed class ConnectionOptionsTests
     public async Task Secret_ComesFromItsFile_OrElseFromAVariable()
     {
         const string Secret = "7f3a91c4e85b06d2f1a7c93e5b80d4f6";
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         await File.WriteAllTextAsync(cli.PathOf("secret"), $"file{Secret}", TestContext.Current.CancellationToken);
         Dictionary<string, string> all = new() { ["DIKE_SECRET"] = Secret, ["Dike__Cluster__Secret"] = $"node{Secret}", ["DIKE_TOKEN"] = "token" };
 
@@ -53,7 +53,7 @@ public sealed class ConnectionOptionsTests
     [InlineData("status --node a --secret-file hunter2")]
     public async Task Secret_AsAnArgument_IsRefusedAndNotRepeated(string arguments)
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
 
         Assert.Equal(ExitCode.WrongUsage, await cli.RunAsync(arguments.Split(' ')));
 
@@ -82,7 +82,7 @@ public sealed class ConnectionOptionsTests
     [InlineData("simulate --shrink --no-shrink --seeds 0", "exclude each other", "--seeds 0")]
     public async Task Run_SeveralWrongOptions_ReportsAll(string arguments, params string[] expected)
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
 
         Assert.Equal(ExitCode.WrongUsage, await cli.RunAsync(arguments.Split(' ')));
 

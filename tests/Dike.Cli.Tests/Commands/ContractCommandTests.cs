@@ -7,7 +7,7 @@ public sealed class ContractCommandTests : IDisposable
 {
     private const string Shipped = "M machine | key | 1 | 1\r\nM state sum | 1 | Int64\r\n";
     private static readonly string Assembly = typeof(DirectoryMachine).Assembly.Location;
-    private readonly RecordedCommandLine _cli = new(_ => null);
+    private readonly RecordedCommandLine _cli = new();
 
     public void Dispose() => _cli.Dispose();
 

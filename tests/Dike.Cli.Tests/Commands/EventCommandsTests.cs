@@ -199,7 +199,7 @@ public sealed class EventCommandsTests(KioskNode node) : IClassFixture<KioskNode
 
     private async Task<string> RunAsync(int code, string caller, params string[] arguments)
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         Assert.True(await cli.RunAsync([.. arguments, .. node.As(caller)]).WaitAsync(Bound, Token) == code, cli.Output + cli.Error);
         return (cli.Output + cli.Error).TrimEnd();
     }

@@ -10,7 +10,7 @@ public sealed partial class GoOnCommandTests
     [SlowFact]
     public async Task GoOn_AGroupWaitsForAMissingMember_SaysWhatMayBeLostAndHasItGoOn()
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         await using var nodes = new ThreeNodes(cli);
         await nodes.StartAsync();
         await nodes.Client.Admin.CreateRingAsync("simulated", 1, 3, cancellationToken: TestContext.Current.CancellationToken);
@@ -29,7 +29,7 @@ public sealed partial class GoOnCommandTests
         Assert.Contains("The group goes on, led by node", done, StringComparison.Ordinal);
         Assert.Equal(9, await nodes.Client.SimulatedMachine("k").AddAsync(1, cancellationToken: TestContext.Current.CancellationToken));
 
-        using var again = new RecordedCommandLine(_ => null);
+        using var again = new RecordedCommandLine();
         Assert.Equal(ExitCode.Failed, await again.RunAsync([.. command, "--json"]));
         using JsonDocument document = JsonDocument.Parse(again.Output);
         Assert.Contains("leads the group", document.RootElement.GetProperty("error").GetString(), StringComparison.Ordinal);
@@ -40,7 +40,7 @@ public sealed partial class GoOnCommandTests
     [InlineData("go-on --unsafe --node a:1 1 -1", "SLOT -1: expected a whole number from 0")]
     public async Task Run_WrongUsage_SaysWhatIsRight(string arguments, string expected)
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
 
         Assert.Equal(ExitCode.WrongUsage, await cli.RunAsync(arguments.Split(' ')));
 

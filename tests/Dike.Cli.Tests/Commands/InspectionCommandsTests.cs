@@ -70,7 +70,7 @@ public sealed class InspectionCommandsTests(KioskNode node) : IClassFixture<Kios
 
     private async Task<(string Output, string Error)> RunAsync(int code, string caller, string line)
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         Assert.True(await cli.RunAsync([.. line.Split(' '), .. node.As(caller)]) == code, cli.Output + cli.Error);
         return (cli.Output, cli.Error);
     }

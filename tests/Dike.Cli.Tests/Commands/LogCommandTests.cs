@@ -91,7 +91,7 @@ public sealed class LogCommandTests
         Assert.Contains("affected: group 7, slots 1..4\n", cli.Output, StringComparison.Ordinal);
         Assert.Contains("Damages found: 1. The node, or a group of it, does not start", cli.Output, StringComparison.Ordinal);
 
-        using var json = new RecordedCommandLine(_ => null);
+        using var json = new RecordedCommandLine();
         Assert.Equal(ExitCode.Failed, await json.RunAsync("log", "verify", cli.Directory, "--json"));
         using JsonDocument document = JsonDocument.Parse(json.Output);
         JsonElement damage = Assert.Single(document.RootElement.GetProperty("damages").EnumerateArray());
@@ -165,7 +165,7 @@ public sealed class LogCommandTests
     [InlineData("verify")]
     public async Task Run_NoDataDirectory_IsWrongUsageAndMakesNone(string verb)
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
 
         Assert.Equal(ExitCode.WrongUsage, await cli.RunAsync("log", verb, cli.Directory));
         Assert.Contains("is no data directory of a node", cli.Error, StringComparison.Ordinal);
@@ -191,7 +191,7 @@ public sealed class LogCommandTests
     [InlineData("--rows none", "--rows none: expected a whole number from 1")]
     public async Task Inspect_WrongOption_SaysWhatIsRight(string options, string expected)
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
 
         Assert.Equal(ExitCode.WrongUsage, await cli.RunAsync(["log", "inspect", cli.Directory, .. options.Split(' ')]));
 
@@ -200,7 +200,7 @@ public sealed class LogCommandTests
 
     private static async Task<RecordedCommandLine> WithNodeAsync(bool isKilled = false)
     {
-        var cli = new RecordedCommandLine(_ => null);
+        var cli = new RecordedCommandLine();
         await NodeDirectory.MakeAsync(cli.Directory, isKilled);
         return cli;
     }

@@ -9,7 +9,7 @@ namespace Dike.Cli.Tests.Commands;
 /// <summary>Rolling deploys that add or drop a machine, gated after each node by both <c>dike status</c> and the probes.</summary>
 public sealed class MachineDeployTests : IAsyncDisposable
 {
-    private readonly RecordedCommandLine _cli = new(_ => null);
+    private readonly RecordedCommandLine _cli = new();
     private readonly ThreeNodes _nodes;
     private long _sum;
 
@@ -125,7 +125,7 @@ public sealed class MachineDeployTests : IAsyncDisposable
 
     private Task StatusSaysAsync(int code, string words) => UntilAsync(async () =>
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         return await cli.RunAsync("status", "--node", _nodes.AddressOf(0)) == code && cli.Output.Contains(words, StringComparison.Ordinal);
     });
 

@@ -49,7 +49,7 @@ public sealed class OtherStoreTests
 
     private static async Task<RecordedCommandLine> WithNodeAsync()
     {
-        var cli = new RecordedCommandLine(_ => null);
+        var cli = new RecordedCommandLine();
         await NodeDirectory.MakeAsync(cli.Directory, isKilled: false, "node-2", "node-3");
         Directory.Delete(cli.PathOf("journal"), recursive: true);
         File.Delete(cli.PathOf("journal.dike"));

@@ -27,7 +27,7 @@ public sealed class OutboxCommandTests
     [InlineData("needs the name", "discard", "--all", "--messages", "--peer", "")]
     public async Task UnclearSelection_IsRefused(string message, params string[] arguments)
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
 
         Assert.Equal(ExitCode.WrongUsage, await cli.RunAsync(["outbox", .. arguments]));
         Assert.Matches(message, cli.Error);
@@ -36,7 +36,7 @@ public sealed class OutboxCommandTests
     [SlowFact]
     public async Task StuckMessages_ShowInListStatusAndMetrics_AndCanBeDiscarded()
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         await using var nodes = new ThreeNodes(cli) { Configure = node => node.StateMachines.Add<Courier>() };
         await nodes.StartAsync();
         await nodes.Client.Admin.CreateRingAsync("Courier", 1, 3, cancellationToken: Token);
@@ -69,7 +69,7 @@ public sealed class OutboxCommandTests
         long start = TimeProvider.System.GetTimestamp();
         while (true)
         {
-            using var cli = new RecordedCommandLine(_ => null);
+            using var cli = new RecordedCommandLine();
             if (await cli.RunAsync(arguments) == code && Record.Exception(() => Assert.Matches(pattern, cli.Output)) is null)
             {
                 return cli.Output;

@@ -7,7 +7,7 @@ public sealed class ProcedureCommandsTests(KioskNode node) : IClassFixture<Kiosk
     [Fact]
     public async Task CallAndImport_RunAProcedure_AndTheRuleJudgesItsUsesToo()
     {
-        using var files = new RecordedCommandLine(_ => null);
+        using var files = new RecordedCommandLine();
         await node.RestartAsync(machines => machines.Add<Kiosk>().Add<Drawer>(machine => machine.Partitions = 1));
         await File.WriteAllTextAsync(files.PathOf("in.csv"), "key,to,coins\nann,bob,2\neve,bob,3", TestContext.Current.CancellationToken);
 
@@ -26,7 +26,7 @@ public sealed class ProcedureCommandsTests(KioskNode node) : IClassFixture<Kiosk
     /// <returns>Its output, or its errors if it fails.</returns>
     private async Task<string> RunAsync(int code, params string[] line)
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         Assert.True(await cli.RunAsync([.. line, .. node.As("shop")]) == code, cli.Output + cli.Error);
         return (code == 0 ? cli.Output : cli.Error).Trim();
     }

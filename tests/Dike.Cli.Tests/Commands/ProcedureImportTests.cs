@@ -7,7 +7,7 @@ public sealed class ProcedureImportTests(KioskNode node) : IClassFixture<KioskNo
     [Fact]
     public async Task Import_ByAProcedureWithoutState_NoticesALostJournal()
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         await node.RestartAsync(machines => machines.Add<Kiosk>().AddRing<Stocker>().AddRing<Bin>());
         await File.WriteAllTextAsync(cli.PathOf("in.csv"), "key,items\nann,2", TestContext.Current.CancellationToken);
         string[] import = ["import", "Stocker", "Stock", cli.PathOf("in.csv"), .. node.As("shop")];

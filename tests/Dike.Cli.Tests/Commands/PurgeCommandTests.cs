@@ -7,7 +7,7 @@ public sealed class PurgeCommandTests(KioskNode node) : IClassFixture<KioskNode>
     [InlineData("shop", ExitCode.Failed, "role Admin")]
     public async Task Purge_NeedsAnAdmin(string caller, int code, string text)
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
 
         int exit = await cli.RunAsync(["purge", .. node.As(caller)]);
 

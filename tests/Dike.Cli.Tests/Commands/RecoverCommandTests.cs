@@ -33,7 +33,7 @@ public sealed class RecoverCommandTests
         using JsonDocument document = JsonDocument.Parse(cli.Output);
         string? next = document.RootElement.GetProperty("nextClusterId").GetString();
         Assert.True(document.RootElement.GetProperty("isApplied").GetBoolean());
-        using var again = new RecordedCommandLine(_ => null);
+        using var again = new RecordedCommandLine();
         Assert.Equal(ExitCode.Done, await again.RunAsync("recover", "--unsafe", "--apply", cli.Directory));
         Assert.Contains("Nothing is to be done", again.Output, StringComparison.Ordinal);
         Assert.Equal(ExitCode.Done, await again.RunAsync("log", "verify", cli.Directory));
@@ -46,7 +46,7 @@ public sealed class RecoverCommandTests
     {
         CancellationToken token = TestContext.Current.CancellationToken;
         string[] keys = [.. Enumerable.Range('a', 26).Select(letter => new string((char)letter, 1))];
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         await using var nodes = new ThreeNodes(cli);
         await nodes.StartAsync();
         await nodes.Client.Admin.CreateRingAsync("simulated", 3, 1, cancellationToken: token);
@@ -78,7 +78,7 @@ public sealed class RecoverCommandTests
     public async Task Recover_FromALaggingNode_RefusesOldCursors_AndEndsWatches()
     {
         CancellationToken token = TestContext.Current.CancellationToken;
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         await using var nodes = new ThreeNodes(cli) { Configure = options => options.StateMachines.Add<Bell>(bells => bells.Partitions = 1) };
         await nodes.StartAsync();
         await ThreeNodes.RunUntilAsync((code, _) => code == ExitCode.Done, "status", "--node", nodes.AddressOf(0));
@@ -142,7 +142,7 @@ public sealed class RecoverCommandTests
 
     private static async Task<RecordedCommandLine> WithNodeAsync(params string[] others)
     {
-        var cli = new RecordedCommandLine(_ => null);
+        var cli = new RecordedCommandLine();
         await NodeDirectory.MakeAsync(cli.Directory, isKilled: false, others);
         return cli;
     }

@@ -9,7 +9,7 @@ public sealed class SlotCommandTests
     [Fact]
     public async Task Skip_AppliedCommand_SaysWhatItWasAndRefuses()
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         await using DikeNode node = await StartAsync(cli);
         string slot = await AddAsync(node);
 
@@ -20,7 +20,7 @@ public sealed class SlotCommandTests
         Assert.Contains($"has applied slot {slot}", cli.Error, StringComparison.Ordinal);
         Assert.Equal(8, await node.Client.SimulatedMachine("k").AddAsync(1, TestContext.Current.CancellationToken));
 
-        using var json = new RecordedCommandLine(_ => null);
+        using var json = new RecordedCommandLine();
         Assert.Equal(ExitCode.Failed, await json.RunAsync("skip", "--node", node.Address, "1", slot, "--json"));
         using JsonDocument document = JsonDocument.Parse(json.Output);
         Assert.False(document.RootElement.GetProperty("isDone").GetBoolean());
@@ -29,7 +29,7 @@ public sealed class SlotCommandTests
     [SlowFact]
     public async Task Run_NotPossible_FailsWithTheReason()
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         await using DikeNode node = await StartAsync(cli);
 
         Assert.Equal(ExitCode.Failed, await cli.RunAsync("skip", "--node", node.Address, "0", "1"));
@@ -46,7 +46,7 @@ public sealed class SlotCommandTests
     [InlineData("retry --node a:1 1 0", "SLOT 0: expected a whole number from 1")]
     public async Task Run_WrongUsage_SaysWhatIsRight(string arguments, string expected)
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
 
         Assert.Equal(ExitCode.WrongUsage, await cli.RunAsync(arguments.Split(' ')));
 

@@ -13,7 +13,7 @@ public sealed class StateRepairTests
     public async Task ShownCommands_PastedIntoAShell_RepairTheKey()
     {
         Assert.SkipUnless(File.Exists("/bin/bash"), "Needs bash.");
-        using var files = new RecordedCommandLine(_ => null);
+        using var files = new RecordedCommandLine();
         await using ThreeNodes nodes = await StartAsync(files);
         string[] keys = ["retry", "o'brien & sön; #1", "a \"b\" $HOME\\!\nc", "--json", "@ann"];
         foreach ((int index, string key) in keys.Index())
@@ -38,7 +38,7 @@ public sealed class StateRepairTests
     [Fact]
     public async Task NodeThatDoesNotKnowTheRingsYet_IsWaitedFor()
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         await using ThreeNodes nodes = await StartAsync(cli);
         await nodes.Client.Inventory("pen").RestockAsync(3, Token);
         await Task.WhenAll(Enumerable.Range(0, 3).Select(index => nodes.StopAsync(index).AsTask()));
@@ -69,7 +69,7 @@ public sealed class StateRepairTests
         long start = TimeProvider.System.GetTimestamp();
         while (true)
         {
-            using var cli = new RecordedCommandLine(_ => null);
+            using var cli = new RecordedCommandLine();
             int code = await cli.RunAsync("state", "--node", nodes.AddressOfOneThatRuns, "--timeout", "60", "--", "WebOrder", key);
             Assert.True(code == ExitCode.Done, cli.Error);
             Assert.Equal("ann", (string?)JsonNode.Parse(cli.Output)!["_customer"]);
@@ -92,7 +92,7 @@ public sealed class StateRepairTests
             StandardOutputEncoding = Encoding.UTF8,
         })!;
         string[] arguments = (await shell.StandardOutput.ReadToEndAsync(Token)).Split('\0')[..^1];
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         Assert.True(await cli.RunAsync(arguments) == ExitCode.Done, line + cli.Output + cli.Error);
     }
 }

@@ -13,8 +13,8 @@ public sealed class StatusCommandTests
     [SlowFact]
     public async Task Status_RunningNodeThenNone_ShowsItsReplicasThenThatNobodyAnswers()
     {
-        using var cli = new RecordedCommandLine(_ => null);
-        using var json = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
+        using var json = new RecordedCommandLine();
         var options = new DikeNodeOptions { Node = { Name = "a", Listen = "127.0.0.1:0", DataDirectory = cli.PathOf("node") } };
         options.StateMachines.Add<SimulatedMachine>(machine => machine.Durability = Durability.Buffered);
         options.Cluster.MaxFeatureLevel = 7;
@@ -45,7 +45,7 @@ public sealed class StatusCommandTests
     [SlowFact]
     public async Task Status_NodeWithAnOnlyCopyCameBackEmpty_SaysWhyItWaits()
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         await using var nodes = new ThreeNodes(cli);
         await nodes.StartAsync();
         await nodes.Client.Admin.CreateRingAsync("simulated", 1, 3, cancellationToken: TestContext.Current.CancellationToken);

@@ -39,7 +39,7 @@ public sealed class WorkflowsCommandTests
     [InlineData("one of: wait, abandon, terminate", "cancel", "Shipment", "a", "--mode", "now")]
     public async Task UnknownChoice_IsRefused(string message, params string[] arguments)
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
 
         Assert.Equal(ExitCode.WrongUsage, await cli.RunAsync(["workflows", .. arguments]));
         Assert.Matches(message, cli.Error);
@@ -48,7 +48,7 @@ public sealed class WorkflowsCommandTests
     [SlowFact]
     public async Task Instances_AreListedShownRetriedAndCancelled()
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         await using var nodes = new ThreeNodes(cli) { Configure = node => node.StateMachines.Add<Shipment>().Add<Courier>() };
         await nodes.StartAsync();
         await UntilAsync("No ring has a workflow", "list");
@@ -86,7 +86,7 @@ public sealed class WorkflowsCommandTests
 
         async Task RefuseAsync(int code, string pattern, params string[] arguments)
         {
-            using var own = new RecordedCommandLine(_ => null);
+            using var own = new RecordedCommandLine();
             Assert.Equal(code, await own.RunAsync(LineOf(arguments)));
             Assert.Matches(pattern, own.Output + own.Error);
         }

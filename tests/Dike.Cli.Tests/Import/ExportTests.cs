@@ -102,7 +102,7 @@ public sealed class ExportTests : ImportTest
     [SlowFact]
     public async Task Backup_NeedsNoCluster_AndADamagedOneLeavesNoFile()
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         using var backup = new MemoryStream();
         await ImportAsync("key,step\nann,1");
         await DikeBackup.CreateAsync(Cluster.Client, backup, null, Token);

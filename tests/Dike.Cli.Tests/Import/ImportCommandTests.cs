@@ -9,7 +9,7 @@ public sealed class ImportCommandTests(KioskNode node) : IClassFixture<KioskNode
     public async Task ClientImports_KeepsItsFixesAcrossARerun_AndOnlyAnAdminExports()
     {
         CancellationToken token = TestContext.Current.CancellationToken;
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         await node.RestartAsync(machines => machines.Add<Kiosk>().Add<Patron>(machine => machine.Partitions = 1));
         await File.WriteAllTextAsync(cli.PathOf("in.csv"), "Visits\nid,n,remark\nann,1,a\nann,-2,b", token);
         string[] import = ["import", "Patron", "Visit", "--key", "id", "--column", "n=step", "--ignore", "remark"];

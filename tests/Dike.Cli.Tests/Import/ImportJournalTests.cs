@@ -14,7 +14,7 @@ public sealed class ImportJournalTests
     [Fact]
     public void StoredJournal_Opens()
     {
-        using var files = new RecordedCommandLine(_ => null);
+        using var files = new RecordedCommandLine();
         File.WriteAllBytes(files.PathOf("stored.journal"), Convert.FromBase64String(Format1));
 
         var journal = new ImportJournal(files.PathOf("stored.journal"));

@@ -19,7 +19,7 @@ public sealed class LargeRowCommandTests(KioskNode node) : IClassFixture<KioskNo
     {
         Tier.FullOnly();
         CancellationToken token = TestContext.Current.CancellationToken;
-        using var files = new RecordedCommandLine(_ => null);
+        using var files = new RecordedCommandLine();
         await node.RestartAsync(machines => machines.Add<Kiosk>().Add<Patron>(machine => machine.Partitions = 1));
         await File.WriteAllTextAsync(files.PathOf("in"), start + string.Concat(Enumerable.Repeat(part, count)) + end, token);
         string[] line = [typeof(Dike.Cli.Terminal).Assembly.Location, "import", "Patron", "Register", files.PathOf("in"), "--new-journal"];

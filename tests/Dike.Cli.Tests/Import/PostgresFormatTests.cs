@@ -71,7 +71,7 @@ public sealed class PostgresFormatTests : ImportTest
     [Fact]
     public async Task Export_NeedsTheColumnsOfTheTable()
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedCommandLine();
         var cells = new PostgresCells("user_id", ["UserId"]);
         ExportedCell[] row = [new(new(LayoutForm.Scalar, "String", "String"), "ann", IsJsonNull: false)];
 

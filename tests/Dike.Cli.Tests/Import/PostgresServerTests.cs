@@ -37,7 +37,7 @@ public sealed class PostgresServerTests : IAsyncLifetime
         """";
 
     private readonly KioskNode _node = new();
-    private readonly RecordedCommandLine _cli = new(_ => null);
+    private readonly RecordedCommandLine _cli = new();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 

@@ -1,7 +1,8 @@
 using System.Text.Json;
+using Dike.Cli;
 using Dike.Testing.Measures;
 
-namespace Dike.Cli.Simulation;
+namespace Dike.Testing.Tool;
 
 /// <summary>Does what <c>simulate --figures</c> was asked for: takes all measures, tells standard error what it is at, and reports. What a cluster did that it must not is told and nothing else is.</summary>
 /// <param name="terminal">The streams.</param>
@@ -27,7 +28,7 @@ internal sealed class MeasureJob(Terminal terminal, Func<MeasureOptions, Action<
 
         if (isJson)
         {
-            await terminal.Output.WriteLineAsync(JsonSerializer.Serialize(measured, ReportJson.Readable.Measured));
+            await terminal.Output.WriteLineAsync(JsonSerializer.Serialize(measured, SimulatorJson.Options));
         }
         else
         {

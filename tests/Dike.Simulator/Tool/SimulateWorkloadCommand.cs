@@ -1,11 +1,12 @@
 using System.Collections.Concurrent;
 using System.CommandLine;
-using Dike.Testing;
+using Dike.Cli;
+using Dike.Cli.Commands;
 using Dike.Testing.Workloads;
 
-namespace Dike.Cli.Commands;
+namespace Dike.Testing.Tool;
 
-/// <summary><c>simulate membership</c> and its siblings: each runs seeds of one <see cref="Workload"/>.</summary>
+/// <summary><c>membership</c> and its sibling commands: each runs seeds of one <see cref="Workload"/>.</summary>
 internal sealed class SimulateWorkloadCommand(Terminal terminal, string name, Func<int, Workload> create)
 {
     public static Command Membership(Terminal terminal) => new SimulateWorkloadCommand(terminal, "membership", seed => new MembershipWorkload(seed))
@@ -105,7 +106,8 @@ internal sealed class SimulateWorkloadCommand(Terminal terminal, string name, Fu
         foreach ((int seed, string message) in failures.OrderBy(pair => pair.Key))
         {
             await terminal.Output.WriteLineAsync(message);
-            await terminal.Output.WriteLineAsync($"Repeat it: dike simulate {name} --from {seed} --seeds 1{(sharesLog ? " --shared-log" : "")}");
+            string layout = sharesLog ? " --shared-log" : "";
+            await terminal.Output.WriteLineAsync($"Repeat it: {ReplayLine.Program} {name} --from {seed} --seeds 1{layout}");
         }
 
         string counts = string.Join(", ", faults.OrderBy(pair => pair.Key, StringComparer.Ordinal).Select(pair => $"{pair.Key} {pair.Value}"));

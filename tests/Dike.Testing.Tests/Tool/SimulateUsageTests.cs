@@ -1,4 +1,6 @@
-namespace Dike.Cli.Tests.Commands;
+using Dike.Cli;
+
+namespace Dike.Testing.Tests.Tool;
 
 public sealed class SimulateUsageTests
 {
@@ -19,9 +21,9 @@ public sealed class SimulateUsageTests
     [InlineData("--fast", "--fast")]
     public async Task RunAsync_WrongOption_SaysWhatIsRightAndRunsNothing(string options, string expected)
     {
-        using var cli = new RecordedCommandLine(_ => throw new InvalidOperationException("a seed was run"));
+        using var cli = new RecordedSimulator(_ => throw new InvalidOperationException("a seed was run"));
 
-        int code = await cli.RunAsync(["simulate", .. options.Split(' ')]);
+        int code = await cli.RunAsync(options.Split(' '));
 
         Assert.Equal(ExitCode.WrongUsage, code);
         Assert.Contains(expected, cli.Error, StringComparison.Ordinal);
@@ -34,9 +36,9 @@ public sealed class SimulateUsageTests
     [InlineData(Plan + ";x", "--plan: column 83, 'none': expected a fault")]
     public async Task RunAsync_WrongPlan_SaysWhere(string line, string expected)
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedSimulator(_ => null);
 
-        int code = await cli.RunAsync("simulate", "--plan", line);
+        int code = await cli.RunAsync("--plan", line);
 
         Assert.Equal(ExitCode.WrongUsage, code);
         Assert.Contains(expected, cli.Error, StringComparison.Ordinal);
@@ -49,9 +51,9 @@ public sealed class SimulateUsageTests
     [InlineData("--profile", "idle")]
     public async Task RunAsync_PlanAndWhatItSaysItself_IsRefused(string option, string value)
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedSimulator(_ => null);
 
-        int code = await cli.RunAsync("simulate", "--plan", Plan, option, value);
+        int code = await cli.RunAsync("--plan", Plan, option, value);
 
         Assert.Equal(ExitCode.WrongUsage, code);
         Assert.Contains($"leave {option} out", cli.Error, StringComparison.Ordinal);
@@ -60,10 +62,10 @@ public sealed class SimulateUsageTests
     [Fact]
     public async Task RunAsync_TraceThatCannotBeWritten_IsRefusedBeforeTheFirstSeed()
     {
-        using var cli = new RecordedCommandLine(_ => throw new InvalidOperationException("a seed was run"));
+        using var cli = new RecordedSimulator(_ => throw new InvalidOperationException("a seed was run"));
 
-        int directory = await cli.RunAsync("simulate", "--trace", cli.Directory);
-        int nowhere = await cli.RunAsync("simulate", "--trace", cli.PathOf("no/such.trace"));
+        int directory = await cli.RunAsync("--trace", cli.Directory);
+        int nowhere = await cli.RunAsync("--trace", cli.PathOf("no/such.trace"));
 
         Assert.Equal((ExitCode.WrongUsage, ExitCode.WrongUsage), (directory, nowhere));
         Assert.Contains("it is a directory. Give a file that can be written.", cli.Error, StringComparison.Ordinal);
@@ -73,9 +75,9 @@ public sealed class SimulateUsageTests
     [Fact]
     public async Task RunAsync_Help_ListsEveryOption()
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedSimulator(_ => null);
 
-        Assert.Equal(ExitCode.Done, await cli.RunAsync("simulate", "--help"));
+        Assert.Equal(ExitCode.Done, await cli.RunAsync("--help"));
 
         foreach (string option in new[] { "--seeds", "--from", "--nodes", "--profile", "--without", "--plan", "--trace", "--no-shrink", "--keep-going", "--parallel", "--json" })
         {

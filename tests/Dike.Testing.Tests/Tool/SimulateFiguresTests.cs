@@ -1,8 +1,9 @@
 using System.Text.Json;
+using Dike.Cli;
 using Dike.Testing.Measures;
 using Dike.Testing.Simulation;
 
-namespace Dike.Cli.Tests.Commands;
+namespace Dike.Testing.Tests.Tool;
 
 public sealed class SimulateFiguresTests
 {
@@ -15,7 +16,7 @@ public sealed class SimulateFiguresTests
     [Fact]
     public async Task RunAsync_Figures_ShowsEveryMeasureAndTheVerdict()
     {
-        using var cli = new RecordedCommandLine(NoSeed)
+        using var cli = new RecordedSimulator(NoSeed)
         {
             Measure = (options, progress) =>
             {
@@ -24,7 +25,7 @@ public sealed class SimulateFiguresTests
             },
         };
 
-        int code = await cli.RunAsync("simulate", "--figures", "--parallel", "3");
+        int code = await cli.RunAsync("--figures", "--parallel", "3");
 
         Assert.Equal(ExitCode.Done, code);
         Assert.Equal("measuring: 200 runs on 3 cores\n", cli.Error);
@@ -34,9 +35,9 @@ public sealed class SimulateFiguresTests
     [Fact]
     public async Task RunAsync_FiguresThatMissAGoal_Fails()
     {
-        using var cli = new RecordedCommandLine(NoSeed) { Measure = (_, _) => Example with { Heap = new HeapMeasure(10, 1, 100, 106) } };
+        using var cli = new RecordedSimulator(NoSeed) { Measure = (_, _) => Example with { Heap = new HeapMeasure(10, 1, 100, 106) } };
 
-        int code = await cli.RunAsync("simulate", "--figures");
+        int code = await cli.RunAsync("--figures");
 
         Assert.Equal(ExitCode.Failed, code);
         Assert.Contains("A goal is missed", cli.Output, StringComparison.Ordinal);
@@ -45,9 +46,9 @@ public sealed class SimulateFiguresTests
     [Fact]
     public async Task RunAsync_FiguresAsJson_OneDocument()
     {
-        using var cli = new RecordedCommandLine(NoSeed) { Measure = (_, _) => Example };
+        using var cli = new RecordedSimulator(NoSeed) { Measure = (_, _) => Example };
 
-        int code = await cli.RunAsync("simulate", "--figures", "--json");
+        int code = await cli.RunAsync("--figures", "--json");
 
         Assert.Equal(ExitCode.Done, code);
         using var document = JsonDocument.Parse(cli.Output);
@@ -62,9 +63,9 @@ public sealed class SimulateFiguresTests
     [Fact]
     public async Task RunAsync_ClusterThatDidWhatItMustNot_SaysSoAndFails()
     {
-        using var cli = new RecordedCommandLine(NoSeed) { Measure = (_, _) => throw new MeasurementFailedException("seed 3: two leaders") };
+        using var cli = new RecordedSimulator(NoSeed) { Measure = (_, _) => throw new MeasurementFailedException("seed 3: two leaders") };
 
-        int code = await cli.RunAsync("simulate", "--figures");
+        int code = await cli.RunAsync("--figures");
 
         Assert.Equal(ExitCode.Failed, code);
         Assert.Equal("Nothing was measured: seed 3: two leaders\n", cli.Error);
@@ -77,9 +78,9 @@ public sealed class SimulateFiguresTests
     [InlineData("--trace t", "--trace")]
     public async Task RunAsync_FiguresAndSeeds_IsRefused(string options, string option)
     {
-        using var cli = new RecordedCommandLine(NoSeed);
+        using var cli = new RecordedSimulator(NoSeed);
 
-        int code = await cli.RunAsync(["simulate", "--figures", .. options.Split(' ')]);
+        int code = await cli.RunAsync(["--figures", .. options.Split(' ')]);
 
         Assert.Equal(ExitCode.WrongUsage, code);
         Assert.Contains($"leave {option} out", cli.Error, StringComparison.Ordinal);

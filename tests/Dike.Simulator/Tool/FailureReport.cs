@@ -1,7 +1,7 @@
 using Dike.Testing.Simulation;
 using Dike.Testing.Swarm;
 
-namespace Dike.Cli.Simulation;
+namespace Dike.Testing.Tool;
 
 /// <summary>What is told about a seed that failed.</summary>
 /// <param name="Outcome">The seed and its failure.</param>

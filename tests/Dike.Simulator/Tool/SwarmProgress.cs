@@ -1,8 +1,9 @@
 using System.Globalization;
+using Dike.Cli;
 using Dike.Testing.Swarm;
 using Spectre.Console;
 
-namespace Dike.Cli.Simulation;
+namespace Dike.Testing.Tool;
 
 /// <summary>Shows on standard error how far a run is: bars for a person, a few plain lines for a file.</summary>
 internal static class SwarmProgress

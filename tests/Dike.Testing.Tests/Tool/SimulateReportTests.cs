@@ -1,21 +1,22 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Dike.Cli;
 using Dike.Paxos;
 using Dike.Testing.Simulation;
 using Dike.Testing.Swarm;
 using Dike.Testing.Tests.Swarm;
 
-namespace Dike.Cli.Tests.Commands;
+namespace Dike.Testing.Tests.Tool;
 
 public sealed partial class SimulateReportTests
 {
     [Fact]
     public async Task RunAsync_CleanSeeds_SaysSoWithFiguresAndExitsWithZero()
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedSimulator(_ => null);
 
-        int code = await cli.RunAsync("simulate", "--seeds", "40", "--from", "7");
+        int code = await cli.RunAsync("--seeds", "40", "--from", "7");
 
         Assert.Equal(ExitCode.Done, code);
         Assert.EndsWith("Clean: 40 seeds from 7.\n", cli.Output, StringComparison.Ordinal);
@@ -28,16 +29,16 @@ public sealed partial class SimulateReportTests
     [Fact]
     public async Task RunAsync_SeedFails_PrintsReplayShrunkPlanAndTrace()
     {
-        using var cli = new RecordedCommandLine(Failure);
+        using var cli = new RecordedSimulator(Failure);
 
-        int code = await cli.RunAsync("simulate", "--nodes", "5", "--profile", "storage", "--without", "bit-rot,full-disk", "--seeds", "500");
+        int code = await cli.RunAsync("--nodes", "5", "--profile", "storage", "--without", "bit-rot,full-disk", "--seeds", "500");
 
         Assert.Equal(ExitCode.Failed, code);
         string[] lines = cli.Output.Split('\n');
         long seed = long.Parse(FailedSeed().Match(lines[0]).Groups[1].Value, CultureInfo.InvariantCulture);
         Assert.Equal("  Agreement: slot 5 differs", lines[1]);
         Assert.Contains(
-            $"replay: dotnet run -c Release --project src/Dike.Cli -- simulate --from {seed} --seeds 1 --nodes 5 --profile storage --without bit-rot,full-disk", lines);
+            $"replay: dotnet run --project tests/Dike.Simulator -- --from {seed} --seeds 1 --nodes 5 --profile storage --without bit-rot,full-disk", lines);
         Assert.Contains(lines, line => line.StartsWith("shrunk: dotnet run", StringComparison.Ordinal) && ShrunkPlan().IsMatch(line));
         string trace = await File.ReadAllTextAsync(cli.PathOf($"dike-simulate-{seed}.trace"), TestContext.Current.CancellationToken);
         Assert.EndsWith("begins with 1 faults\nends\n", trace, StringComparison.Ordinal);
@@ -47,18 +48,18 @@ public sealed partial class SimulateReportTests
     [Fact]
     public async Task RunAsync_PrintedLines_RunTheFailureAgain()
     {
-        using var cli = new RecordedCommandLine(Failure);
-        await cli.RunAsync("simulate", "--nodes", "5", "--seeds", "500");
+        using var cli = new RecordedSimulator(Failure);
+        await cli.RunAsync("--nodes", "5", "--seeds", "500");
         string[] lines = cli.Output.Split('\n');
         string replay = lines.Single(line => line.StartsWith("replay: ", StringComparison.Ordinal)).Split(" -- ")[1];
         string shrunk = ShrunkPlan().Match(lines.Single(line => line.StartsWith("shrunk: ", StringComparison.Ordinal))).Groups[1].Value;
 
-        using var bySeed = new RecordedCommandLine(Failure);
-        using var byPlan = new RecordedCommandLine(Failure);
+        using var bySeed = new RecordedSimulator(Failure);
+        using var byPlan = new RecordedSimulator(Failure);
 
         Assert.Equal(ExitCode.Failed, await bySeed.RunAsync([.. replay.Split(' '), "--no-shrink"]));
         Assert.Equal(lines[..2], bySeed.Output.Split('\n')[..2]);
-        Assert.Equal(ExitCode.Failed, await byPlan.RunAsync("simulate", "--plan", shrunk));
+        Assert.Equal(ExitCode.Failed, await byPlan.RunAsync("--plan", shrunk));
         Assert.Contains("1 faults -> 1 in", byPlan.Output, StringComparison.Ordinal);
     }
 
@@ -66,13 +67,13 @@ public sealed partial class SimulateReportTests
     public async Task RunAsync_NoShrink_RunsTheFailingPlanOnlyForItsTrace()
     {
         int runs = 0;
-        using var cli = new RecordedCommandLine((plan, _) =>
+        using var cli = new RecordedSimulator((plan, _) =>
         {
             runs++;
             return FakeRuns.Failed(plan, "x");
         });
 
-        await cli.RunAsync("simulate", "--no-shrink", "--from", "1", "--seeds", "3", "--parallel", "1");
+        await cli.RunAsync("--no-shrink", "--from", "1", "--seeds", "3", "--parallel", "1");
 
         Assert.Equal(2, runs);
         Assert.DoesNotContain("shrunk:", cli.Output, StringComparison.Ordinal);
@@ -81,9 +82,9 @@ public sealed partial class SimulateReportTests
     [Fact]
     public async Task RunAsync_KeepGoing_PrintsEveryFailureAndShrinksTheFirst()
     {
-        using var cli = new RecordedCommandLine(plan => plan.Seed % 10 == 3 ? "x" : null);
+        using var cli = new RecordedSimulator(plan => plan.Seed % 10 == 3 ? "x" : null);
 
-        int code = await cli.RunAsync("simulate", "--keep-going", "--seeds", "30");
+        int code = await cli.RunAsync("--keep-going", "--seeds", "30");
 
         Assert.Equal(ExitCode.Failed, code);
         Assert.Equal(["3", "13", "23"], FailedSeed().Matches(cli.Output).Select(match => match.Groups[1].Value));
@@ -94,9 +95,9 @@ public sealed partial class SimulateReportTests
     [Fact]
     public async Task RunAsync_TooManyInvalid_SaysWhyAndFails()
     {
-        using var cli = new RecordedCommandLine((plan, _) => FakeRuns.Clean(plan) with { Invalid = plan.Seed <= 3 ? $"only {plan.Seed} of 100 commands" : null });
+        using var cli = new RecordedSimulator((plan, _) => FakeRuns.Clean(plan) with { Invalid = plan.Seed <= 3 ? $"only {plan.Seed} of 100 commands" : null });
 
-        int code = await cli.RunAsync("simulate", "--seeds", "10");
+        int code = await cli.RunAsync("--seeds", "10");
 
         Assert.Equal(ExitCode.Failed, code);
         Assert.Contains("3 x only # of # commands (seed 1)", cli.Output, StringComparison.Ordinal);
@@ -110,9 +111,9 @@ public sealed partial class SimulateReportTests
     [InlineData("--without loss", ExitCode.Done)]
     public async Task RunAsync_NoSeedPassesARareBranch_FailsWhereSeedsDrawFromAllThereIs(string limits, int expected)
     {
-        using var cli = new RecordedCommandLine((plan, _) => FakeRuns.Clean(plan) with { RareBranches = default(RareBranches).With(RareBranch.DoubtEnds) });
+        using var cli = new RecordedSimulator((plan, _) => FakeRuns.Clean(plan) with { RareBranches = default(RareBranches).With(RareBranch.DoubtEnds) });
 
-        int code = await cli.RunAsync(["simulate", "--seeds", "2000", .. limits.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+        int code = await cli.RunAsync(["--seeds", "2000", .. limits.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
 
         Assert.Equal(expected, code);
         Assert.Contains(string.Create(CultureInfo.InvariantCulture, $"\nrare branches: 1 of {Enum.GetNames<RareBranch>().Length}, not passed: OthersFollowLivingLeader, "), cli.Output, StringComparison.Ordinal);
@@ -122,9 +123,9 @@ public sealed partial class SimulateReportTests
     [Fact]
     public async Task RunAsync_EveryRareBranchIsPassed_IsClean()
     {
-        using var cli = new RecordedCommandLine((plan, _) => FakeRuns.Clean(plan) with { RareBranches = FakeRuns.AllBranches });
+        using var cli = new RecordedSimulator((plan, _) => FakeRuns.Clean(plan) with { RareBranches = FakeRuns.AllBranches });
 
-        int code = await cli.RunAsync("simulate", "--seeds", "2000");
+        int code = await cli.RunAsync("--seeds", "2000");
 
         Assert.Equal(ExitCode.Done, code);
         int all = Enum.GetNames<RareBranch>().Length;
@@ -135,7 +136,7 @@ public sealed partial class SimulateReportTests
     public async Task RunAsync_Interrupted_ReportsWhatRan()
     {
         using var interruption = new CancellationTokenSource();
-        using var cli = new RecordedCommandLine((plan, _) =>
+        using var cli = new RecordedSimulator((plan, _) =>
         {
             if (plan.Seed == 5)
             {
@@ -145,7 +146,7 @@ public sealed partial class SimulateReportTests
             return FakeRuns.Clean(plan);
         });
 
-        int code = await cli.RunAsync(interruption.Token, "simulate", "--seeds", "100000", "--parallel", "1");
+        int code = await cli.RunAsync(interruption.Token, "--seeds", "100000", "--parallel", "1");
 
         Assert.Equal(ExitCode.Failed, code);
         Assert.EndsWith("Interrupted after 5 of 100000 seeds, 0 failed.\n", cli.Output, StringComparison.Ordinal);
@@ -154,21 +155,21 @@ public sealed partial class SimulateReportTests
     [Fact]
     public async Task RunAsync_TraceOfASingleCleanSeed_IsWritten()
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedSimulator(_ => null);
 
-        int code = await cli.RunAsync("simulate", "--from", "3", "--seeds", "1", "--trace", cli.PathOf("t.txt"));
+        int code = await cli.RunAsync("--from", "3", "--seeds", "1", "--trace", cli.PathOf("t.txt"));
 
         Assert.Equal(ExitCode.Done, code);
         string[] lines = await File.ReadAllLinesAsync(cli.PathOf("t.txt"), TestContext.Current.CancellationToken);
-        Assert.Equal(["# dotnet run -c Release --project src/Dike.Cli -- simulate --from 3 --seeds 1", "ends"], [lines[0], lines[^1]]);
+        Assert.Equal(["# dotnet run --project tests/Dike.Simulator -- --from 3 --seeds 1", "ends"], [lines[0], lines[^1]]);
     }
 
     [Fact]
     public async Task RunAsync_CleanSeedsWithTrace_LeaveNoEmptyFile()
     {
-        using var cli = new RecordedCommandLine(_ => null);
+        using var cli = new RecordedSimulator(_ => null);
 
-        await cli.RunAsync("simulate", "--seeds", "2", "--trace", cli.PathOf("t.txt"));
+        await cli.RunAsync("--seeds", "2", "--trace", cli.PathOf("t.txt"));
 
         Assert.Empty(Directory.GetFiles(cli.Directory));
     }
@@ -176,9 +177,9 @@ public sealed partial class SimulateReportTests
     [Fact]
     public async Task RunAsync_Json_IsOneDocumentWithTheSameFindings()
     {
-        using var cli = new RecordedCommandLine(Failure);
+        using var cli = new RecordedSimulator(Failure);
 
-        int code = await cli.RunAsync("simulate", "--nodes", "5", "--seeds", "500", "--json");
+        int code = await cli.RunAsync("--nodes", "5", "--seeds", "500", "--json");
 
         Assert.Equal(ExitCode.Failed, code);
         using JsonDocument document = JsonDocument.Parse(cli.Output);
@@ -199,9 +200,9 @@ public sealed partial class SimulateReportTests
         try
         {
             CultureInfo.CurrentCulture = new CultureInfo("de-DE");
-            using var cli = new RecordedCommandLine((plan, _) => FakeRuns.Clean(plan) with { VirtualMs = 1_800_000, RareBranches = FakeRuns.AllBranches });
+            using var cli = new RecordedSimulator((plan, _) => FakeRuns.Clean(plan) with { VirtualMs = 1_800_000, RareBranches = FakeRuns.AllBranches });
 
-            Assert.Equal(ExitCode.Done, await cli.RunAsync("simulate", "--seeds", "1", "--json"));
+            Assert.Equal(ExitCode.Done, await cli.RunAsync("--seeds", "1", "--json"));
 
             using JsonDocument document = JsonDocument.Parse(cli.Output);
             Assert.Equal(0.5, document.RootElement.GetProperty("clusterHours").GetDouble());

@@ -1,8 +1,9 @@
 using System.Text;
+using Dike.Cli;
 using Dike.Testing.Simulation;
 using Dike.Testing.Swarm;
 
-namespace Dike.Cli.Simulation;
+namespace Dike.Testing.Tool;
 
 /// <summary>Writes the trace of a plan as a text file: what is needed to run it again and what failed as comment lines, then a line per event.</summary>
 internal static class TraceFile

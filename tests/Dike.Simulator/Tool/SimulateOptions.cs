@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Dike.Testing.Simulation;
 using Dike.Testing.Swarm;
 
-namespace Dike.Cli.Simulation;
+namespace Dike.Testing.Tool;
 
 /// <summary>What <c>simulate</c> was asked to do; checked already.</summary>
 internal sealed record SimulateOptions

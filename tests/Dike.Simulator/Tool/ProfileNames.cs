@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Dike.Testing.Swarm;
 
-namespace Dike.Cli.Simulation;
+namespace Dike.Testing.Tool;
 
 /// <summary>The names of profiles as people type them.</summary>
 internal static class ProfileNames

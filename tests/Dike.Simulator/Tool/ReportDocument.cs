@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Dike.Testing.Swarm;
 
-namespace Dike.Cli.Simulation;
+namespace Dike.Testing.Tool;
 
 /// <summary>The report for programs: one JSON document. Names and meanings stay; new ones may be added.</summary>
 internal sealed record ReportDocument(
@@ -67,5 +67,5 @@ internal sealed record ReportDocument(
             [.. statistics.RareBranches]);
     }
 
-    public string ToJson() => JsonSerializer.Serialize(this, ReportJson.Readable.ReportDocument);
+    public string ToJson() => JsonSerializer.Serialize(this, SimulatorJson.Options);
 }

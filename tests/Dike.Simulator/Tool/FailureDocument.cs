@@ -1,6 +1,6 @@
 using Dike.Testing.Swarm;
 
-namespace Dike.Cli.Simulation;
+namespace Dike.Testing.Tool;
 
 /// <summary>A failed seed in the JSON report. The shrunk fields are null if nothing was shrunk.</summary>
 internal sealed record FailureDocument(long Seed, string Failure, string Replay, string Plan, string? ShrunkPlan, int? ShrinkRuns, string? Trace)

@@ -1,8 +1,9 @@
 using System.Globalization;
+using Dike.Cli;
 using Dike.Testing.Measures;
 using Spectre.Console;
 
-namespace Dike.Cli.Simulation;
+namespace Dike.Testing.Tool;
 
 /// <summary>The measures of <c>simulate --figures</c> for people: a table each, and whether the goals are met.</summary>
 internal static class MeasureText

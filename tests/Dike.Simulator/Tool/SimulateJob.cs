@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Dike.Cli;
 using Dike.Testing.Simulation;
 using Dike.Testing.Swarm;
 
-namespace Dike.Cli.Simulation;
+namespace Dike.Testing.Tool;
 
 /// <summary>
 /// Does what <c>simulate</c> was asked for: runs the seeds, shrinks the plan of the first that failed, writes its trace, and reports. Interrupted, it goes on with the

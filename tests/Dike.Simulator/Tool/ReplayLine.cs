@@ -2,12 +2,12 @@ using System.Globalization;
 using Dike.Testing.Simulation;
 using Dike.Testing.Swarm;
 
-namespace Dike.Cli.Simulation;
+namespace Dike.Testing.Tool;
 
 /// <summary>Command lines that run something again, ready for a shell.</summary>
 internal static class ReplayLine
 {
-    private const string Program = "dotnet run -c Release --project src/Dike.Cli -- simulate";
+    public const string Program = "dotnet run --project tests/Dike.Simulator --";
 
     /// <summary>Runs one seed again, drawn as it was.</summary>
     public static string OfSeed(long seed, SimulateOptions options)

@@ -1,6 +1,6 @@
 using Dike.Testing.Swarm;
 
-namespace Dike.Cli.Simulation;
+namespace Dike.Testing.Tool;
 
 /// <summary>The figures of a run that need more than one of its counts. Rates are 0 where nothing was measured.</summary>
 /// <param name="Summary">The run.</param>

@@ -1,8 +1,9 @@
 using System.Globalization;
+using Dike.Cli;
 using Dike.Testing.Swarm;
 using Spectre.Console;
 
-namespace Dike.Cli.Simulation;
+namespace Dike.Testing.Tool;
 
 /// <summary>The report for people: failures first, each with the one line that runs it again, then the figures.</summary>
 internal static class ReportText

@@ -7,13 +7,10 @@ using Dike.Cli.Slots;
 using Dike.Cli.Status;
 using Dike.Node.Recovery;
 using Dike.Storage.Files;
-using Dike.Testing.Measures;
 
-namespace Dike.Cli.Simulation;
+namespace Dike.Cli;
 
 /// <summary>The generated writer of the JSON reports: no reflection, numbers without culture.</summary>
-[JsonSerializable(typeof(ReportDocument))]
-[JsonSerializable(typeof(Measured))]
 [JsonSerializable(typeof(DirectorySurvey))]
 [JsonSerializable(typeof(SlotDocument))]
 [JsonSerializable(typeof(StatusDocument))]
@@ -38,7 +35,7 @@ namespace Dike.Cli.Simulation;
 [JsonSerializable(typeof(SnapshotDocument))]
 internal sealed partial class ReportJson : JsonSerializerContext
 {
-    /// <summary>The writer to use. The document is no part of a web page: a plan's line stands in it as it is typed, plus signs and quotes of messages included.</summary>
+    /// <summary>The writer to use. The document is no part of a web page, so it does not escape plus signs and quotes.</summary>
     public static ReportJson Readable { get; } = new(new JsonSerializerOptions
     {
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,

@@ -1,20 +1,22 @@
 using System.Collections.Immutable;
 using System.CommandLine;
+using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using System.Globalization;
-using Dike.Cli.Simulation;
+using Dike.Cli;
+using Dike.Cli.Commands;
 using Dike.Settings;
 using Dike.Testing.Measures;
 using Dike.Testing.Simulation;
 using Dike.Testing.Swarm;
 
-namespace Dike.Cli.Commands;
+namespace Dike.Testing.Tool;
 
 /// <summary>
-/// <c>simulate</c>: runs seeds of the simulation, or one plan, and reports what came of them. This file is its options, their ranges and their help; the work is
+/// Runs seeds of the simulation, or one plan, and reports what came of them. This file is the options, their ranges and their help; the work is
 /// <see cref="SimulateJob"/>.
 /// </summary>
-internal sealed class SimulateCommand : ICliVerb
+internal sealed class SimulateCommand
 {
     private const int MaxParallel = 1_024;
 
@@ -75,17 +77,24 @@ internal sealed class SimulateCommand : ICliVerb
 
     private readonly Option<bool> _json = new("--json") { Description = "Writes the report as one JSON document." };
 
-    /// <summary>The verb.</summary>
+    private readonly Terminal _terminal;
+
+    private readonly Command _command;
+
+    /// <summary>The command line.</summary>
     /// <param name="terminal">The streams.</param>
     /// <param name="runner">Runs a plan.</param>
     /// <param name="measure">Takes the measures of <c>--figures</c>; tells every part that begins.</param>
     /// <param name="directory">Where traces go that were not given a place.</param>
     public SimulateCommand(Terminal terminal, PlanRunner runner, Func<MeasureOptions, Action<string>, Measured> measure, string directory)
     {
-        Command = new Command(
-            "simulate",
-            "Runs whole clusters with their clients under virtual time, each seed with its own faults.")
+        _terminal = terminal;
+        _command = new Command(
+            "Dike.Simulator",
+            "Runs whole clusters with their clients under virtual time, each seed with its own faults. "
+            + "Exits with 1 if a seed failed, too few counted, a rare branch was missed, or it was interrupted.")
         {
+            new HelpOption(),
             _seeds, _from, _nodes, _profile, _without, _plan, _trace, _shrink, _noShrink, _shrinkRuns, _keepGoing, _figures, _parallel, _json,
             SimulateWorkloadCommand.Membership(terminal),
             SimulateWorkloadCommand.Backup(terminal),
@@ -117,12 +126,14 @@ internal sealed class SimulateCommand : ICliVerb
         _shrink.Validators.Add(RequireOneShrinkChoice);
         _plan.Validators.Add(RequirePlanAlone);
         _figures.Validators.Add(RequireFiguresAlone);
-        Command.SetAction((parsed, cancellationToken) => parsed.GetValue(_figures)
+        _command.SetAction((parsed, cancellationToken) => parsed.GetValue(_figures)
             ? new MeasureJob(terminal, measure, new MeasureOptions { Parallel = parsed.GetValue(_parallel) }, parsed.GetValue(_json)).RunAsync()
             : new SimulateJob(terminal, runner, directory, OptionsOf(parsed)).RunAsync(cancellationToken));
     }
 
-    public Command Command { get; }
+    /// <summary>Runs the program, and returns one of <see cref="ExitCode"/>.</summary>
+    public Task<int> RunAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken = default) =>
+        CommandLine.InvokeAsync(_terminal, _command.Parse(arguments), CommandLine.StopTimeout, cancellationToken);
 
     private static void RequireSize(OptionResult result)
     {
