@@ -42,12 +42,43 @@ public sealed class ChangeSetModelTests
         "States -States Idempotency Transactions -Events !Timers !Outbox !Events".Split(' ').ToHashSet(),
         await CopyAsync(seed => new TallyWorkload(seed), () => new MachineType<WideTally>()));
 
-    private static async Task<HashSet<string>> CopyAsync(Func<int, Workload> workload, Func<MachineType>? createTarget)
+    /// <summary>A transaction within one log is one entry, so these leave no record of one.</summary>
+    [SlowTheory]
+    [InlineData("erasure", "States -States Events Erasures ErasedKeys")]
+    [InlineData("feeds", "States -States Events FeedHead")]
+    [InlineData("idempotency", "Idempotency -Idempotency Timers -Timers")]
+    [InlineData("indexes", "States")]
+    [InlineData("outbox", "Outbox -Outbox OutboxHead -Timers")]
+    [InlineData("sessions", "Sessions -Sessions Releases")]
+    [InlineData("time", "States -States Timers -Timers")]
+    [InlineData("transactions", "States Idempotency")]
+    [InlineData("unique", "States -States ClaimedRules")]
+    [InlineData("workflows", "States Outbox -Outbox Timers")]
+    public async Task Copy_OfASharedLog_BecomesTheLaterSnapshotOfAllRings(string workload, string kinds) => Assert.Superset(
+        kinds.Split(' ').ToHashSet(), await CopyAsync(seed => InOneLog(Workloads[workload](seed)), createTarget: null, onlySharedLogs: true));
+
+    [SlowFact]
+    public async Task Copy_OfASharedLogWithProceduresAndLocksOfOtherLogs_BecomesTheLaterSnapshotOfAllRings() => Assert.Superset(
+        "States -States Transactions ClaimedRules Erasures".Split(' ').ToHashSet(),
+        await CopyAsync(seed => new ProcedureWorkload(seed), createTarget: null, onlySharedLogs: true));
+
+    [SlowFact]
+    public async Task Copy_OfASharedLogInAnotherBuild_BecomesTheMigratedSnapshot() => Assert.Superset(
+        "States -States Idempotency -Events !Timers !Outbox !Events".Split(' ').ToHashSet(),
+        await CopyAsync(seed => InOneLog(new TallyWorkload(seed)), () => new MachineType<WideTally>(), onlySharedLogs: true));
+
+    private static Workload InOneLog(Workload workload)
+    {
+        workload.SharesLog = true;
+        return workload;
+    }
+
+    private static async Task<HashSet<string>> CopyAsync(Func<int, Workload> workload, Func<MachineType>? createTarget, bool onlySharedLogs = false)
     {
         HashSet<string> seen = [];
         foreach (int seed in Seeds)
         {
-            foreach (RecordedLog log in await RecordedLog.OfAsync(workload(seed)))
+            foreach (RecordedLog log in (await RecordedLog.OfAsync(workload(seed))).Where(log => log.IsShared || !onlySharedLogs))
             {
                 seen.UnionWith(new CopyRun(log, seed, createTarget).Run().Seen);
                 seen.UnionWith(new CopyRun(log, seed + 101, createTarget).Run().Seen);

@@ -32,7 +32,7 @@ internal static class Copies
     public static RestoredState Load(SnapshotContent snapshot, int group, MachineType type)
     {
         RestoredState state = SnapshotLoader.Load(snapshot, group, type);
-        while (state.Tables.States.Indexes?.BuildSlice() == true)
+        while (state.Tables.All.Any(tables => tables.States.Indexes?.BuildSlice() == true))
         {
         }
 
@@ -46,16 +46,22 @@ internal static class Copies
         return set;
     }
 
-    /// <summary>The state and all that is derived from it. Only a table in memory has a snapshot of its own.</summary>
-    public static string[] Describe(AppliedRing applier)
+    /// <summary>The state and all that is derived from it. Only a log in memory has a snapshot of its own.</summary>
+    public static string[] Describe(AppliedRing applier) =>
+    [
+        $"slot {applier.Applied}, chain {applier.Chain.Value}, configuration {applier.Configuration.Id}",
+        $"hash {StateHash.Compute(applier)}, snapshot {(applier.Tables.All.All(table => table.Disk is null) ? Save(applier).Info.ContentHash : 0)}",
+        .. applier.Rings.All.SelectMany(DescribeRing),
+    ];
+
+    private static string[] DescribeRing(AppliedRing ring)
     {
-        RecordTable table = applier.Tables;
+        RecordTable table = ring.Tables;
         OutboxTable outbox = table.Outbox;
         return
         [
-            $"slot {applier.Applied}, chain {applier.Chain.Value}, version {applier.Version.Number}, configuration {applier.Configuration.Id}",
+            $"ring {ring.Description.Ring}, version {ring.Version.Number}, dormant {ring.IsDormant}",
             $"counts {string.Join(' ', RecordTable.Kinds.Select(kind => $"{kind.Section}={kind.CountIn(table)}"))}",
-            $"hash {StateHash.Compute(applier)}, snapshot {(table.Disk is null ? Save(applier).Info.ContentHash : 0)}",
             $"migrated {table.Revision.MigratedHash}, dropped {table.Revision.DroppedCalls}, layouts {table.Layouts.Bytes}",
             $"timers {table.Timers.Schedules} {table.Timers.Origins} {table.Timers.NextDue} {string.Join(' ', table.Timers.Methods)}",
             $"outbox {outbox.Bytes} {outbox.BacklogBytes} {outbox.Effects.Stopped} {outbox.Waits.Index?.Next} {string.Join(' ', outbox.Receivers)}",

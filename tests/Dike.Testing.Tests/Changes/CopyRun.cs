@@ -1,5 +1,6 @@
 using Dike.Node.Replicated;
 using Dike.Paxos;
+using Dike.Wire;
 
 namespace Dike.Testing.Tests.Changes;
 
@@ -15,7 +16,7 @@ internal sealed class CopyRun
 
     private readonly RecordedLog _log;
     private readonly DeterministicRandom _random;
-    private readonly Func<MachineType> _createTarget;
+    private readonly Func<MachineType>? _createTarget;
     private readonly AppliedRing _source;
 
     // It gives the snapshots, so that they export no key of the source.
@@ -24,8 +25,10 @@ internal sealed class CopyRun
 
     // Copies that have left the sets, and apply the log themselves.
     private readonly List<AppliedRing> _followers = [];
-    private ChangeTracker? _tracker;
-    private (ChangeSetWriter Writer, SnapshotContent Expected, List<byte> Bytes)? _set;
+    private LogTracker? _tracker;
+
+    // The writers that have not ended, and the set of each table so far.
+    private (Queue<ChangeSetWriter> Writers, SnapshotContent Expected, List<List<byte>> Sets)? _cut;
     private SnapshotWriter? _sideSnapshot;
 
     /// <param name="log">The log.</param>
@@ -35,10 +38,8 @@ internal sealed class CopyRun
     {
         _log = log;
         _random = new DeterministicRandom((ulong)seed, (ulong)log.Group);
-        _createTarget = createTarget ?? log.CreateType;
-        MachineType own = seed % 2 == 0 ? log.CreateType() : RecordedLog.OnDisk(log.CreateType());
-        own.Cache.EvictsNow = () => _random.Next(4) == 0;
-        _source = log.CreateApplier(own);
+        _createTarget = createTarget;
+        _source = log.CreateApplier(log.CreateType(isOnDisk: seed % 2 != 0, evictsNow: () => _random.Next(4) == 0));
         _twin = log.CreateApplier(log.CreateType());
     }
 
@@ -68,10 +69,10 @@ internal sealed class CopyRun
         if (_tracker is not { IsBroken: false })
         {
             _tracker?.Dispose();
-            _set?.Writer.Dispose();
-            _set = null;
+            _cut?.Writers.ToList().ForEach(writer => writer.Dispose());
+            _cut = null;
             _copies.Clear();
-            _tracker = new ChangeTracker(_source);
+            _tracker = new LogTracker(_source.Rings);
         }
 
         if (_copies.Count == 0 || (_copies.Count < MostCopies && _random.Next(3) == 0))
@@ -80,20 +81,30 @@ internal sealed class CopyRun
         }
 
         SnapshotAside();
-        if (_set is null && (isLast || _random.Next(5) == 0))
+        if (_cut is null && (isLast || _random.Next(5) == 0))
         {
-            _set = (_tracker.Cut(), Copies.Save(_twin), []);
+            _cut = (_tracker.Cut(), Copies.Save(_twin), [[]]);
         }
 
-        if (_set is var (writer, expected, bytes) && (isLast || _random.Next(3) > 0))
+        while (_cut is var (writers, expected, sets) && (isLast || _random.Next(3) > 0))
         {
-            bytes.AddRange(writer.Next(isLast ? int.MaxValue : 1 << _random.Next(4, 16)).Span);
+            ChangeSetWriter writer = writers.Peek();
+            sets[^1].AddRange(writer.Next(isLast ? int.MaxValue : 1 << _random.Next(4, 16)).Span);
             Assert.Null(writer.Failure);
-            if (writer.IsDone)
+            if (!writer.IsDone)
             {
-                _set = null;
-                ApplyToAll([.. bytes], writer.To, expected);
+                break;
             }
+
+            writers.Dequeue();
+            if (writers.Count > 0)
+            {
+                sets.Add([]);
+                continue;
+            }
+
+            _cut = null;
+            ApplyToAll([.. sets.Select(set => set.ToArray())], writer.To, expected);
         }
     }
 
@@ -109,38 +120,50 @@ internal sealed class CopyRun
         }
     }
 
-    private MachineType CreateTarget(bool isOnDisk) => isOnDisk ? RecordedLog.OnDisk(_createTarget()) : _createTarget();
+    private MachineType CreateTarget(bool isOnDisk) => _log.CreateType(isOnDisk, _createTarget?.Invoke());
 
-    private void ApplyToAll(byte[] set, Slot to, SnapshotContent expected)
+    private void ApplyToAll(byte[][] sets, Slot to, SnapshotContent expected)
     {
         foreach (RestoredState copy in _copies.Where(copy => copy.Slot <= to).ToArray())
         {
             _copies.Remove(copy);
-            RestoredState state = Apply(set, copy);
+            RestoredState state = Apply(sets, copy);
             AppliedRing actual = Adopt(state);
             AppliedRing direct = Adopt(Copies.Load(expected, _log.Group, CreateTarget(copy.Tables.Type.Disk is not null)));
-            Assert.Equal((null, null), (direct.Tables.Revision.Refusal, actual.Tables.Revision.Refusal));
+            Assert.All(direct.Rings.All.Concat(actual.Rings.All), ring => Assert.Null(ring.Tables.Revision.Refusal));
             Assert.Equal(Copies.Describe(direct), Copies.Describe(actual));
-            Seen.UnionWith(Copies.KindsIn(set));
-            Seen.UnionWith(state.Tables.Events.Trimmed > 0 ? ["-Events"] : []);
-            Seen.UnionWith(from kind in RecordTable.Kinds where state.Tables.Revision.Dropped.CountOf(kind.Section) > 0 select $"!{kind.Section}");
+            Seen.UnionWith(sets.SelectMany(Copies.KindsIn));
+            Seen.UnionWith(state.Tables.All.SelectMany(Losses));
             if (_random.Next(4) > 0)
             {
                 _copies.Add(state);
             }
-            else if (_followers.Count < MostCopies && state.Tables.Revision is { IsForeign: false, Current: not null })
+            else if (_followers.Count < MostCopies && state.Tables.Revision.Current is not null && !state.Tables.All.Any(IsForeign))
             {
                 Follow(actual);
             }
         }
     }
 
-    private RestoredState Apply(byte[] set, RestoredState copy)
+    private static bool IsForeign(RecordTable tables) => tables.Revision.IsForeign;
+
+    private static IEnumerable<string> Losses(RecordTable tables) =>
+    [
+        .. tables.Events.Trimmed > 0 ? ["-Events"] : Array.Empty<string>(),
+        .. from kind in RecordTable.Kinds where tables.Revision.Dropped.CountOf(kind.Section) > 0 select $"!{kind.Section}",
+    ];
+
+    private RestoredState Apply(byte[][] sets, RestoredState copy)
     {
-        var reader = new ChangeSetReader(copy.Tables, _log.Group, copy.Slot);
-        foreach (byte[] piece in set.Chunk(1 + _random.Next(1 << _random.Next(12))))
+        var reader = new LogSetReader(copy.Tables, copy.Slot);
+        byte[][] pieces = [.. sets.SelectMany(set => set.Chunk(1 + _random.Next(1 << _random.Next(12))))];
+        foreach (byte[] piece in pieces)
         {
-            Assert.False(reader.IsComplete);
+            if (piece == pieces[^1])
+            {
+                Assert.Throws<InvalidFrameException>(reader.End);
+            }
+
             reader.Add(piece);
         }
 

@@ -14,9 +14,11 @@ internal sealed class RecordedLog(GroupDescription description, MachineType type
 
     public int Group => description.Group.Value;
 
+    public bool IsShared => type is SharedLogType;
+
     public List<EntryBatch> Batches { get; } = [];
 
-    /// <summary>Runs a workload, and returns the logs of all its groups but the directory, shared logs and the children of splits.</summary>
+    /// <summary>Runs a workload, and returns the logs of all its groups but the directory and the children of splits.</summary>
     public static async Task<RecordedLog[]> OfAsync(Workload workload)
     {
         SortedDictionary<int, RecordedLog> logs = [];
@@ -26,11 +28,6 @@ internal sealed class RecordedLog(GroupDescription description, MachineType type
 
         void Take(GroupCore replica, EntryBatch batch)
         {
-            if (replica.AppliedRing.Type is SharedLogType)
-            {
-                return;
-            }
-
             logs.TryAdd(replica.Description.Group.Value, new RecordedLog(replica.Description, replica.AppliedRing.Type));
             logs[replica.Description.Group.Value].Add(batch);
         }
@@ -44,12 +41,40 @@ internal sealed class RecordedLog(GroupDescription description, MachineType type
         return machine;
     }
 
-    /// <summary>The group's machine, without the node that ran it.</summary>
-    public MachineType CreateType()
+    /// <summary>The group's machine, or the machines of its shared log, without the node that ran them.</summary>
+    /// <param name="isOnDisk">Whether they have a store for records.</param>
+    /// <param name="build">Another build of one machine.</param>
+    /// <param name="evictsNow">Decides when a key leaves the cache.</param>
+    public MachineType CreateType(bool isOnDisk = false, MachineType? build = null, Func<bool>? evictsNow = null)
     {
-        var own = (MachineType)Activator.CreateInstance(type.GetType())!;
-        own.MostIndexedItems = type.MostIndexedItems;
-        return own;
+        if (type is not SharedLogType recorded)
+        {
+            return isOnDisk ? OnDisk(Create(type)) : Create(type);
+        }
+
+        Dictionary<string, MachineType?> machines = [];
+        SharedLogType? log = null;
+        log = new SharedLogType(Find);
+        return isOnDisk ? OnDisk(log) : log;
+
+        MachineType? Find(string name)
+        {
+            if (!machines.TryGetValue(name, out MachineType? machine))
+            {
+                machines[name] = machine = recorded.Find(name) is { } found ? Create(found) : null;
+                machine?.Disk = log!.Disk;
+            }
+
+            return machine;
+        }
+
+        MachineType Create(MachineType original)
+        {
+            MachineType own = build?.Contract.Name == original.Contract.Name ? build : (MachineType)Activator.CreateInstance(original.GetType())!;
+            own.MostIndexedItems = original.MostIndexedItems;
+            own.Cache.EvictsNow = evictsNow;
+            return own;
+        }
     }
 
     public AppliedRing CreateApplier(MachineType machine) => new(description, machine, self: default, founding: Founding);
