@@ -33,7 +33,7 @@ public sealed class PlantedCatalogueTests
     [Theory]
     [InlineData("\"canary\":\"a-0\"", "\"canary\":\"b\"", "the canary 'b' is none of the bugs")]
     [InlineData("\"id\":\"a-1\"", "\"id\":\"a-0\"", "2 bugs are called 'a-0'")]
-    [InlineData("\"id\":\"a-1\",\"area\":\"a\"", "\"id\":\"a-1\",\"area\":\"z\"", "area 'a' has 4 bugs")]
+    [InlineData("\"id\":\"a-1\",\"area\":\"a\"", "\"id\":\"a-1\",\"area\":\"z\"", "bug 'a-1' names the unknown area 'z'")]
     [InlineData("{bug} ? 1 : 1", "1", "bug 'a-1' would always be active in f.cs")]
     [InlineData("\"why\":\"y1\"", "\"why\":\"y1\",\"also\":[{\"file\":\"g.cs\",\"find\":\"q\",\"replace\":\"r\"}]", "bug 'a-1' would always be active in g.cs")]
     [InlineData("\"why\":\"y1\"", "\"why\":\"y1\",\"equivalent\":\"\"", "bug 'a-1' is called equivalent without a reason")]

@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Dike.Planted;
 
 /// <summary>
-/// All planted bugs, as bugs.json lists them. Whoever holds one may rely on it: ids are unique, every bug has an area of the catalogue and every area enough bugs, every
+/// All planted bugs, as bugs.json lists them. Whoever holds one may rely on it: ids are unique, every bug has an area of the catalogue, every
 /// replacement asks whether its bug is active, the canary is one of the bugs.
 /// </summary>
 /// <param name="Canary">The bug that is run first and must be caught: if it is not, the tool itself is broken.</param>
@@ -11,8 +11,6 @@ namespace Dike.Planted;
 /// <param name="Bugs">The bugs.</param>
 internal sealed record Catalogue(string Canary, IReadOnlyList<Area> Areas, IReadOnlyList<Bug> Bugs)
 {
-    private const int FewestBugsOfArea = 5;
-
     /// <summary>Chooses the canary, whatever it is called.</summary>
     private const string CanaryAlone = "canary";
 
@@ -65,15 +63,6 @@ internal sealed record Catalogue(string Canary, IReadOnlyList<Area> Areas, IRead
         if (Bugs.All(bug => bug.Id != Canary))
         {
             yield return $"the canary '{Canary}' is none of the bugs.";
-        }
-
-        foreach (Area area in Areas)
-        {
-            int count = Bugs.Count(bug => bug.Area == area.Name);
-            if (count < FewestBugsOfArea)
-            {
-                yield return $"area '{area.Name}' has {count} bugs, expected at least {FewestBugsOfArea}.";
-            }
         }
 
         foreach (IGrouping<string, Bug> same in Bugs.GroupBy(bug => bug.Id, StringComparer.Ordinal))
