@@ -5,88 +5,79 @@ namespace Dike.House.Tests;
 /// <summary>The catalogue of planted bugs: what it refuses, what it chooses, and that it fits the source as it is.</summary>
 public sealed class PlantedCatalogueTests
 {
+    private static readonly string Json = $$"""{"canary":"a-2","bugs":[{{string.Join(',', Enumerable.Range(0, 12).Select(BugJson))}}]}""";
+
     [Fact]
-    public void Read_TheCatalogueOfTheRepository_FitsItsSource()
+    public void Parse_TheCatalogueOfTheRepository_FitsItsSource()
     {
-        var catalogue = Catalogue.Read(Path.Combine(Repository.Root, "tests/Planted/bugs.json"));
+        var catalogue = Catalogue.Parse(Repository.Read(Catalogue.File));
 
         (string File, string Text)[] planted = [.. Planting.PlantAll(Repository.Root, catalogue.Bugs)];
 
         Assert.Equal(catalogue.Bugs.SelectMany(bug => bug.Places).Select(place => place.File).Distinct().Count(), planted.Length);
-        Assert.All(catalogue.Bugs, bug => Assert.Contains(planted, file => file.Text.Contains($"PlantedBug.Is(\"{bug.Id}\")", StringComparison.Ordinal)));
+        Assert.All(catalogue.Bugs, bug => Assert.Contains(planted, file => file.Text.Contains($".Is(\"{bug.Id}\")", StringComparison.Ordinal)));
     }
 
     [Fact]
-    public void Read_SoundCatalogue_GivesAllOfIt()
+    public void Parse_TheCatalogueOfTheRepository_NamesTestsThatExist()
     {
-        Catalogue catalogue = Read(Json());
+        IEnumerable<Check> checks = Catalogue.Parse(Repository.Read(Catalogue.File)).Bugs.Select(bug => Check.Parse(bug.Check));
 
-        Assert.Equal(["a-0", "a-1", "a-2", "a-3", "a-4"], catalogue.Bugs.Select(bug => bug.Id));
-        Assert.Equal(("a-0", Breakage.Liveness, true), (catalogue.Canary, catalogue.Bugs[1].Breaks, catalogue.AreaOf(catalogue.Bugs[0]).Simulated));
+        Assert.Empty(checks.Where(check => !check.IsSimulated && !Exists(check)).Select(check => check.ToString()).ToArray());
+
+        static bool Exists(Check check) => Repository.SourcesBelow($"tests/{check.Project}").Any(file => check.Selection.Split('.')
+            .Select((name, index) => index == 0 ? $"class {name}" : $" {name}(")
+            .All(declaration => file.Text.Contains(declaration, StringComparison.Ordinal)));
     }
 
     [Theory]
     [InlineData("{", "JSON")]
     [InlineData("null", "empty")]
-    public void Read_NoCatalogue_IsRefused(string json, string reason) => Refused(json, reason);
+    public void Parse_NoCatalogue_IsRefused(string json, string reason) => Refused(json, reason);
 
     [Theory]
-    [InlineData("\"canary\":\"a-0\"", "\"canary\":\"b\"", "the canary 'b' is none of the bugs")]
+    [InlineData("\"canary\":\"a-2\"", "\"canary\":\"b\"", "the canary 'b' is none of the bugs")]
     [InlineData("\"id\":\"a-1\"", "\"id\":\"a-0\"", "2 bugs are called 'a-0'")]
-    [InlineData("\"id\":\"a-1\",\"area\":\"a\"", "\"id\":\"a-1\",\"area\":\"z\"", "bug 'a-1' names the unknown area 'z'")]
-    [InlineData("{bug} ? 1 : 1", "1", "bug 'a-1' would always be active in f.cs")]
-    [InlineData("\"why\":\"y1\"", "\"why\":\"y1\",\"also\":[{\"file\":\"g.cs\",\"find\":\"q\",\"replace\":\"r\"}]", "bug 'a-1' would always be active in g.cs")]
-    [InlineData("\"why\":\"y1\"", "\"why\":\"y1\",\"equivalent\":\"\"", "bug 'a-1' is called equivalent without a reason")]
-    [InlineData("\"why\":\"y0\"", "\"why\":\"y0\",\"equivalent\":\"because\"", "the canary 'a-0' is called equivalent")]
-    public void Read_CatalogueThatCannotBe_NamesTheFault(string find, string replace, string reason)
+    [InlineData("\"check\":\"c1\",", "", "'check'")]
+    [InlineData("\"why\":\"y1\"", "\"why\":\"y1\",\"alos\":[]", "'alos'")]
+    [InlineData("{bug} ? 1 :", "", "bug 'a-1' would always be active in f.cs")]
+    [InlineData("\"y1\"", "\"y1\",\"also\":[{\"file\":\"g.cs\",\"find\":\"q\",\"replace\":\"r\"}]", "bug 'a-1' would always be active in g.cs")]
+    public void Parse_CatalogueThatCannotBe_NamesTheFault(string find, string replace, string reason)
     {
-        string json = Json();
-        Assert.Contains(find, json, StringComparison.Ordinal);
+        Assert.Contains(find, Json, StringComparison.Ordinal);
 
-        Refused(json.Replace(find, replace, StringComparison.Ordinal), reason);
+        Refused(Json.Replace(find, replace, StringComparison.Ordinal), reason);
     }
 
     [Fact]
-    public void Choose_OneBug_PutsTheCanaryFirst() => Assert.Equal(["a-0", "a-3"], Read(Json()).Choose(["a-3"]).Select(bug => bug.Id));
+    public void Choose_Prefixes_GivesTheCanaryAndThenEachMatchOnce() =>
+        Assert.Equal(["a-2", "a-1", "a-3", "a-10", "a-11"], Catalogue.Parse(Json).Choose(["a-3", "a-1", "a-11"]).Select(bug => bug.Id));
 
     [Fact]
-    public void Choose_AnArea_GivesAllOfItOnce() => Assert.Equal(["a-0", "a-1", "a-2", "a-3", "a-4"], Read(Json()).Choose(["a"]).Select(bug => bug.Id));
+    public void Choose_NoPrefix_GivesAll() => Assert.Equal(12, Catalogue.Parse(Json).Choose([]).Count);
 
     [Fact]
-    public void Choose_TheCanary_GivesItAlone() => Assert.Equal(["a-0"], Read(Json()).Choose(["canary"]).Select(bug => bug.Id));
+    public void Choose_UnknownPrefix_IsRefused() =>
+        Assert.StartsWith("No bug's id begins with 'q'.", Assert.Throws<CatalogueException>(() => Catalogue.Parse(Json).Choose(["q"])).Message);
 
     [Fact]
-    public void Choose_UnknownName_NamesTheAreas()
+    public void Sample_ManyCommits_EachHasTheCanaryAndTogetherTheyHaveAll()
     {
-        CatalogueException error = Assert.Throws<CatalogueException>(() => Read(Json()).Choose(["q"]));
+        var catalogue = Catalogue.Parse(Json);
 
-        Assert.Equal("No area and no bug is called 'q'. Areas: a.", error.Message);
+        IReadOnlyList<Bug>[] samples = [.. Enumerable.Range(0, 40).Select(commit => catalogue.Sample(4, $"c{commit}"))];
+
+        Assert.All(samples, sample => Assert.Equal(("a-2", 4), (sample[0].Id, sample.Distinct().Count())));
+        Assert.Equal(12, samples.SelectMany(sample => sample).Distinct().Count());
+        Assert.Equal(samples[7], catalogue.Sample(4, "c7"));
     }
 
-    private static string Json()
-    {
-        IEnumerable<string> bugs = Enumerable.Range(0, 5).Select(number =>
-            $$"""{"id":"a-{{number}}","area":"a","breaks":"{{(number == 1 ? "Liveness" : "Safety")}}","file":"f.cs","find":"x{{number}}","replace":"{bug} ? {{number}} : {{number}}","why":"y{{number}}"}""");
-        return $$"""{"canary":"a-0","areas":[{"name":"a","simulated":true,"tests":[]}],"bugs":[{{string.Join(',', bugs)}}]}""";
-    }
-
-    private static Catalogue Read(string json)
-    {
-        string file = Path.Combine(Path.GetTempPath(), $"dike-catalogue-{Guid.NewGuid():N}.json");
-        File.WriteAllText(file, json);
-        try
-        {
-            return Catalogue.Read(file);
-        }
-        finally
-        {
-            File.Delete(file);
-        }
-    }
+    private static string BugJson(int number) =>
+        $$"""{"id":"a-{{number}}","check":"c{{number}}","why":"y{{number}}","file":"f.cs","find":"x","replace":"{bug} ? {{number}} : 0"}""";
 
     private static void Refused(string json, string reason)
     {
-        CatalogueException error = Assert.Throws<CatalogueException>(() => Read(json));
+        CatalogueException error = Assert.Throws<CatalogueException>(() => Catalogue.Parse(json));
 
         Assert.Contains(reason, error.Message, StringComparison.Ordinal);
     }

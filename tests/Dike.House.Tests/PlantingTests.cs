@@ -55,9 +55,30 @@ public sealed class PlantingTests
         Assert.StartsWith("Bug 'lost': there is no file no/such.cs", error.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Mirror_FolderOfAnEarlierRun_ChangesOnlyWhatDiffers()
+    {
+        string folder = Directory.CreateTempSubdirectory("dike-planting-").FullName;
+        try
+        {
+            var earlier = new DateTime(2020, 1, 1, 0, 0, 0, DateTimeKind.Utc);
+            PlantedCopy.Mirror(new Dictionary<string, byte[]> { ["a/same"] = [1], ["a/edited"] = [2], ["a/gone"] = [3], ["a/obj/x"] = [4] }, folder);
+            File.SetLastWriteTimeUtc(Path.Combine(folder, "a/same"), earlier);
+
+            PlantedCopy.Mirror(new Dictionary<string, byte[]> { ["a/same"] = [1], ["a/edited"] = [5], ["b/new"] = [6] }, folder);
+
+            Assert.Equal<byte>([1, 4, 5, 6], Directory.GetFiles(folder, "*", SearchOption.AllDirectories).SelectMany(File.ReadAllBytes).Order());
+            Assert.Equal(earlier, File.GetLastWriteTimeUtc(Path.Combine(folder, "a/same")));
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
     private static (Bug Bug, Place Place) Of(string id, string find, string replace)
     {
-        var bug = new Bug(id, "area", Breakage.Safety, "f.cs", find, replace, "why");
+        var bug = new Bug(id, "Some.Tests ATests", "why", "f.cs", find, replace);
         return (bug, bug.Places.Single());
     }
 

@@ -5,7 +5,7 @@ namespace Dike.Planted;
 /// <summary>Runs a program to its end, or to its limit: a planted bug may well make it run for ever.</summary>
 internal static class ChildProcess
 {
-    /// <summary>Runs it; its standard error is dropped, because it only shows progress.</summary>
+    /// <summary>Runs it. Its standard error is kept only if it fails.</summary>
     public static async Task<ProcessResult> RunAsync(
         string program,
         IEnumerable<string> arguments,
@@ -42,7 +42,7 @@ internal static class ChildProcess
             return new ProcessResult(null, await output);
         }
 
-        await error;
-        return new ProcessResult(process.ExitCode, await output);
+        string errors = await error;
+        return new ProcessResult(process.ExitCode, process.ExitCode == 0 ? await output : await output + errors);
     }
 }

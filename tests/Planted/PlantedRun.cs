@@ -1,65 +1,69 @@
+using System.Diagnostics;
+
 namespace Dike.Planted;
 
-/// <summary>One run of the tool: the baseline, the canary, then bug after bug. A canary that is not caught ends it, because then nothing that follows would mean anything.</summary>
-internal sealed class PlantedRun(Catalogue catalogue, RunOptions options, Action<string> progress)
+/// <summary>One run of the tool: the build, the canary, then bug after bug, with a line for each.</summary>
+/// <param name="Only">Prefixes of ids; none for all bugs.</param>
+/// <param name="Sample">The size of a sample, in place of <paramref name="Only"/>.</param>
+/// <param name="BuildsOnly">Whether it ends after the build.</param>
+/// <param name="Limit">How long one check may run.</param>
+internal sealed record PlantedRun(IReadOnlyCollection<string> Only, int? Sample, bool BuildsOnly, TimeSpan Limit)
 {
-    /// <summary>Runs the chosen bugs.</summary>
+    private const int ReasonLength = 200;
+
+    /// <returns>Whether every chosen bug was caught.</returns>
     /// <exception cref="CatalogueException">The catalogue does not fit, or the canary was not caught.</exception>
-    public async Task<Report> RunAsync(string repository, CancellationToken cancellationToken)
+    public async Task<bool> RunAsync(string repository, CancellationToken cancellationToken)
     {
-        IReadOnlyList<Bug> bugs = catalogue.Choose(options.Only);
-        Area[] areas = [.. catalogue.Areas.Where(area => bugs.Any(bug => bug.Area == area.Name))];
-        progress($"Building a copy with {catalogue.Bugs.Count} bugs in it.");
-        using ScratchTree tree = await ScratchTree.MakeAsync(
-            repository,
-            catalogue.Bugs,
-            areas.Where(area => !area.Simulated || !options.SimulatorAlone).SelectMany(area => area.Tests).Select(test => test.Project).Distinct(StringComparer.Ordinal),
-            cancellationToken);
-        Dictionary<string, SimulatorSearch> simulators = [];
-        foreach (string? workload in bugs.Select(WorkloadOf).Distinct())
+        string file = Path.Combine(repository, Catalogue.File);
+        var catalogue = Catalogue.Parse(File.Exists(file)
+            ? await File.ReadAllTextAsync(file, cancellationToken)
+            : throw new CatalogueException($"There is no {file}. Run the tool at the top of the repository."));
+        var copy = new PlantedCopy(repository, cancellationToken);
+        string commit = await copy.CommitAsync();
+        IReadOnlyList<Bug> bugs = Sample is { } count ? catalogue.Sample(count, commit) : catalogue.Choose(Only);
+        if (Sample is not null)
         {
-            var simulator = new SimulatorSearch(new SimulatorProcess(tree, options.Limit, workload).RunAsync, options.Seeds);
-            simulators[workload ?? ""] = simulator;
-            foreach (long from in options.From)
-            {
-                progress($"Running {workload ?? "plan"} seeds {from} to {from + options.Seeds - 1} without any bug.");
-                await simulator.MeasureBaselineAsync(from, cancellationToken);
-            }
+            Console.WriteLine($"The sample of commit {commit}. Repeat it: {CommandFor(bugs)}");
         }
 
-        var tests = new TestSearch(new TestProcess(tree, options.Limit).RunAsync);
-        var results = new List<BugResult>();
+        var watch = Stopwatch.StartNew();
+        await copy.BuildAsync(catalogue.Bugs, bugs.Select(bug => Check.Parse(bug.Check).Project).Distinct());
+        Console.WriteLine($"Built the copy in {watch.Elapsed.TotalSeconds:F0} s.");
+        if (BuildsOnly)
+        {
+            return true;
+        }
+
+        watch.Restart();
+        List<Bug> missed = await MissedAsync(bugs, new Judge((check, bug) => copy.RunAsync(check, bug, Limit)), catalogue.Canary);
+        Console.WriteLine($"Caught {bugs.Count - missed.Count} of {bugs.Count} bugs in {watch.Elapsed.TotalSeconds:F0} s, at commit {commit}.");
+        if (missed.Count > 0)
+        {
+            Console.WriteLine($"Repeat the missed ones: {CommandFor(missed)}");
+        }
+
+        return missed.Count == 0;
+    }
+
+    private static async Task<List<Bug>> MissedAsync(IReadOnlyList<Bug> bugs, Judge judge, string canary)
+    {
+        List<Bug> missed = [];
         foreach (Bug bug in bugs)
         {
-            BugResult result = await RunAsync(bug, simulators[WorkloadOf(bug) ?? ""], tests, cancellationToken);
-            progress(ReportText.Line(result));
-            results.Add(result);
-            if (bug.Id == catalogue.Canary && !result.IsCaught)
+            var watch = Stopwatch.StartNew();
+            (bool isCaught, string reason) = await judge.JudgeAsync(bug);
+            string shown = isCaught && reason.Length > ReasonLength ? reason[..ReasonLength] : reason;
+            Console.WriteLine($"{(isCaught ? "caught" : "MISSED")} {bug.Id,-42} {watch.Elapsed.TotalSeconds,3:F0} s  {shown}");
+            if (!isCaught)
             {
-                throw new CatalogueException($"The canary '{bug.Id}' was not caught: what this tool says of other bugs is worth nothing.");
+                missed.Add(bug.Id != canary ? bug : throw new CatalogueException("The canary was missed, so other results would prove nothing."));
             }
         }
 
-        string[] kinds = [.. simulators.Values.SelectMany(simulator => simulator.BaselineKinds)];
-        return new Report(options.Seeds, simulators.Values.Sum(simulator => simulator.BaselineFailures), kinds, tests.BaselineFailures, results);
+        return missed;
     }
 
-    private string? WorkloadOf(Bug bug) => bug.Workload ?? catalogue.AreaOf(bug).Workload;
-
-    private async Task<BugResult> RunAsync(Bug bug, SimulatorSearch simulator, TestSearch tests, CancellationToken cancellationToken)
-    {
-        Area area = catalogue.AreaOf(bug);
-        var detections = new List<Detection>();
-        int unsure = 0;
-        foreach (long from in area.Simulated ? options.From : [])
-        {
-            (Detection detection, int unsureSeeds) = await simulator.SearchAsync(bug, from, cancellationToken);
-            detections.Add(detection);
-            unsure += unsureSeeds;
-        }
-
-        bool needsNoTest = detections.Any(detection => detection.SeedsToDetect is not null) || (area.Simulated && options.SimulatorAlone);
-        string? test = needsNoTest ? null : await tests.SearchAsync(bug, area.Tests, cancellationToken);
-        return new BugResult(bug.Id, bug.Area, bug.Breaks, detections, unsure, test, bug.Equivalent);
-    }
+    private static string CommandFor(IEnumerable<Bug> bugs) =>
+        $"dotnet run --project tests/Planted -- --only {string.Join(' ', bugs.Select(bug => bug.Id))}";
 }
