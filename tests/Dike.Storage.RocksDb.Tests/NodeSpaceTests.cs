@@ -60,10 +60,11 @@ public sealed class NodeSpaceTests
         await using var cluster = await DikeTestCluster.StartAsync(options.AddStateMachine<Note>(ring => ring.Partitions = 1));
         await Task.WhenAll(Enumerable.Range(0, 10).Select(key => cluster.Client.Note($"{key}").PutAsync(ValueOf(key))));
         await cluster.SnapshotAndRestoreAsync();
-        GroupCore[] replicas = [.. cluster.Cluster.Replicas.Where(replica => replica.AppliedRing.Tables.DiskBytes > 10 * Bytes)];
-        foreach (GroupCore replica in replicas.Where(_ => hasReader))
+        RingCore[] replicas = [.. cluster.Cluster.Replicas.Where(replica => replica.AppliedRing.Tables.DiskBytes > 10 * Bytes)];
+        foreach (RingCore replica in replicas.Where(_ => hasReader))
         {
-            Assert.NotNull(replica.AppliedRing.Tables.Disk!.Lease.Group.Open(replica.Snapshot!.Slot, replica.Snapshot.ContentHash));
+            Assert.NotNull(
+                replica.AppliedRing.Tables.Disk!.Lease.Group.Open(replica.Log.Replica.Snapshot!.Slot, replica.Log.Replica.Snapshot.ContentHash));
         }
 
         await Task.WhenAll(Enumerable.Range(1, 9).Select(key => cluster.Client.Note($"{key}").DeleteAsync()));
@@ -72,7 +73,7 @@ public sealed class NodeSpaceTests
             await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(1));
         }
 
-        Assert.Equal([true, true, true], replicas.Select(replica => replica.IsQuiet));
+        Assert.Equal([true, true, true], replicas.Select(replica => replica.Log.IsQuiet));
         Assert.All(replicas, replica => Assert.Equal(hasReader ? 10 : 1, replica.AppliedRing.Tables.Disk!.Top.Chain.Last().Layer.Totals.States));
         await cluster.VerifyReplicasAsync();
     }

@@ -196,9 +196,10 @@ internal static class MajorityRecovery
     {
         var machine = new MachineType<DirectoryMachine>();
         RestoredState? state = SnapshotRecovery.Load(snapshots, group.Group, log.Snapshot, machine);
-        var core = new GroupCore(group, machine, new Holder(self.Incarnation, self.Boot), log, new GroupOptions(), GroupStart.Clean, state);
-        core.Start(default, new GroupOutputs());
-        return core.StalledReason is { } stalled ? throw new GroupHaltedException(core.Applied + 1, stalled) : core.Peek("") as DirectoryMachine;
+        RingCore core = new LogCore(group, machine, new Holder(self.Incarnation, self.Boot), log, new GroupOptions(), GroupStart.Clean, state).Own;
+        core.Log.Start(default, new GroupOutputs());
+        return core.Log.Loop.StalledReason is { } stalled ? throw new GroupHaltedException(core.AppliedRing.Applied + 1, stalled)
+            : core.AppliedRing.States.Find("") as DirectoryMachine;
     }
 
     private static async Task AppendAsync(WriteAheadLog journal, ImmutableArray<LogRecord> records)

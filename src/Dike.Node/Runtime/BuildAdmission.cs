@@ -73,7 +73,7 @@ internal sealed class BuildAdmission(NodeParts parts)
     {
         foreach (GroupHost host in shard.Groups.IsInTurn ? [] : shard.Groups.All)
         {
-            if (!host.IsHalted && host.Core.Deploy.Stop is { } stop)
+            if (!host.IsHalted && host.Core.Log.Deploy.Stop is { } stop)
             {
                 Stops[host.Description.Group] = stop;
             }

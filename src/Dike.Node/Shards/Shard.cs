@@ -100,7 +100,7 @@ internal sealed class Shard
     public InFlightBudget InFlight => _opener.InFlight;
 
     private DirectoryMachine? KnownDirectory =>
-        _control.Map?.Directory ?? (_groups.Directory is { IsHalted: false } host ? host.Core.Peek("") as DirectoryMachine : null);
+        _control.Map?.Directory ?? (_groups.Directory is { IsHalted: false } host ? host.Core.AppliedRing.States.Find("") as DirectoryMachine : null);
 
     /// <summary>Opens the directory, and with it every group that it gave this node before. Call once, first.</summary>
     public void Start(in Moment now)
@@ -320,7 +320,7 @@ internal sealed class Shard
         // A blocked group would keep every closed connection in memory. Its waits end by their deadlines.
         foreach (GroupHost host in _groups.All.Where(host => !host.IsBlocked))
         {
-            host.Step(static (core, gone, _, _) => core.Abandon(gone), owner, now);
+            host.Step(static (core, gone, _, _) => core.Log.Abandon(gone), owner, now);
         }
 
         _comparisons.Abandon(owner);
@@ -336,7 +336,7 @@ internal sealed class Shard
         // The polls of a blocked group are answered already.
         if (_groups.Find(poll.Group) is { IsBlocked: false } host)
         {
-            host.Step(static (core, ticket, _, outputs) => core.Watches.Cancel(ticket, outputs), poll.Ticket, now);
+            host.Step(static (core, ticket, _, outputs) => core.Reader.Watches.Cancel(ticket, outputs), poll.Ticket, now);
         }
     }
 
@@ -362,7 +362,7 @@ internal sealed class Shard
         {
             Dispatch.Answer(input.Ticket, Answer.NotLeader(input.Ticket, leader));
         }
-        else if (host is not { IsSharedLog: false, Core.Members.Role: not ReplicaRole.Retired } || IsGivenUp(host)
+        else if (host is not { IsSharedLog: false, Core.Log.Members.Role: not ReplicaRole.Retired } || IsGivenUp(host)
             || DeletedRings.Refuses(_control.Map, call, host.Core.AppliedRing.Transactions))
         {
             Dispatch.Answer(input.Ticket, new CallResult(call.Correlation, CallStatus.UnknownGroup, Outcome.NotApplied, 0, "", $"Node '{_setup.Identity.Name}' runs no replica of group {call.Group}.", default));
@@ -407,7 +407,7 @@ internal sealed class Shard
 
     /// <summary>Such a replica must neither serve nor form a quorum with the other former members.</summary>
     private bool IsGivenUp(GroupHost host) =>
-        _control.Map?.HasGivenUp(host.Description.Group.Value, _setup.Identity.Name, host.Core.Members.Configuration.Value) == true;
+        _control.Map?.HasGivenUp(host.Description.Group.Value, _setup.Identity.Name, host.Core.Log.Members.Configuration.Value) == true;
 
     private void Deliver(GroupHost host, in PeerEnvelope envelope, in Moment now)
     {
@@ -536,7 +536,8 @@ internal sealed class Shard
         _groups.DropBusy();
         foreach (GroupHost host in _groups.Touched)
         {
-            host.Step(static (core, hasSpace, moment, outputs) => core.EndTurn(moment, outputs, runsTimers: hasSpace), _space.Of(host) is null, now);
+            host.Step(
+                static (core, hasSpace, moment, outputs) => core.Log.EndTurn(moment, outputs, runsTimers: hasSpace), _space.Of(host) is null, now);
         }
 
         if (!_groups.AppliesLater)
@@ -558,7 +559,7 @@ internal sealed class Shard
         foreach (GroupHost opened in _opener.OpenNew(KnownDirectory, _groups))
         {
             Open(opened, now);
-            opened.Step(static (core, _, moment, outputs) => core.EndTurn(moment, outputs, runsTimers: false), 0, now);
+            opened.Step(static (core, _, moment, outputs) => core.Log.EndTurn(moment, outputs, runsTimers: false), 0, now);
         }
 
         _hosted.Follow(now);
@@ -570,7 +571,7 @@ internal sealed class Shard
         NodeMetrics.Groups.Add(1, NodeMetrics.Of(host.Records.Durability), NodeMetrics.Node(_setup.Identity.Name));
         _control.MarkChanged();
         host.RememberMembers();
-        host.StepOnShard(static (core, moment, outputs) => core.Start(moment, outputs), now);
+        host.StepOnShard(static (core, moment, outputs) => core.Log.Start(moment, outputs), now);
         host.WhenFree(later => _node.Brief(host, later), now);
     }
 

@@ -65,31 +65,31 @@ internal sealed record ProbeSynced : ShardInput;
 internal abstract record GroupInput(GroupId Group) : ShardInput
 {
     /// <summary>Gives it to the group.</summary>
-    public abstract void GiveTo(GroupCore core, Moment now, GroupOutputs outputs);
+    public abstract void GiveTo(RingCore core, Moment now, GroupOutputs outputs);
 }
 
 /// <summary>An operator's order.</summary>
-internal sealed record GroupOrder(GroupId Group, Action<GroupCore, Moment, GroupOutputs> Do) : GroupInput(Group)
+internal sealed record GroupOrder(GroupId Group, Action<RingCore, Moment, GroupOutputs> Do) : GroupInput(Group)
 {
-    public override void GiveTo(GroupCore core, Moment now, GroupOutputs outputs) => Do(core, now, outputs);
+    public override void GiveTo(RingCore core, Moment now, GroupOutputs outputs) => Do(core, now, outputs);
 }
 
 /// <summary>The last mark of a group is durable.</summary>
 internal sealed record MarkSaved(GroupId Group, ApplyMark Mark) : GroupInput(Group)
 {
-    public override void GiveTo(GroupCore core, Moment now, GroupOutputs outputs) => core.MarkDurable(Mark, now, outputs);
+    public override void GiveTo(RingCore core, Moment now, GroupOutputs outputs) => core.Log.MarkDurable(Mark, now, outputs);
 }
 
 /// <summary>What a group wanted of the snapshot store is done.</summary>
 internal sealed record SnapshotAnswered(GroupId Group, SnapshotAnswer Answer) : GroupInput(Group)
 {
-    public override void GiveTo(GroupCore core, Moment now, GroupOutputs outputs) => core.SnapshotAnswered(Answer, now, outputs);
+    public override void GiveTo(RingCore core, Moment now, GroupOutputs outputs) => core.Log.SnapshotAnswered(Answer, now, outputs);
 }
 
 /// <summary>What a group had to say to another one was answered, or is not going to be.</summary>
 internal sealed record GroupCallEnded(GroupId Group, GroupCall Call, StoredResult Result) : GroupInput(Group)
 {
-    public override void GiveTo(GroupCore core, Moment now, GroupOutputs outputs) => core.CallEnded(Call, Result, now.MonotonicMs, outputs);
+    public override void GiveTo(RingCore core, Moment now, GroupOutputs outputs) => core.CallEnded(Call, Result, now.MonotonicMs, outputs);
 }
 
 /// <summary>The node will stop as planned: it hands over all that it leads, and calls <paramref name="Done"/> on the shard's thread when nothing is being handed over any more.</summary>
@@ -99,5 +99,5 @@ internal sealed record HandOverAsked(Action Done, long DrainMs = 0) : ShardInput
 /// <summary>The delegate that computes a reply has ended.</summary>
 internal sealed record ReplyEnded(GroupId Group, CommandId CommandId, ReadOnlyMemory<byte>? Value, string? Failure) : GroupInput(Group)
 {
-    public override void GiveTo(GroupCore core, Moment now, GroupOutputs outputs) => core.ReplyComputed(CommandId, Value, Failure, outputs);
+    public override void GiveTo(RingCore core, Moment now, GroupOutputs outputs) => core.ReplyComputed(CommandId, Value, Failure, outputs);
 }

@@ -22,7 +22,7 @@ internal sealed class ReplicaWatch
     /// <param name="replica">The replica.</param>
     /// <param name="before">The same replica under its id before, if its node has run on since.</param>
     /// <param name="core">The replica as it is after its first turn.</param>
-    public ReplicaWatch(AgreementChecker agreement, ObservedReplica replica, ReplicaWatch? before, GroupCore core)
+    public ReplicaWatch(AgreementChecker agreement, ObservedReplica replica, ReplicaWatch? before, RingCore core)
     {
         _agreement = agreement;
         Replica = replica;
@@ -30,7 +30,7 @@ internal sealed class ReplicaWatch
         // What it tells of first lies at the start of its log, not where it is by now; its state starts at the snapshot that the log starts behind.
         _configuration = before?._configuration ?? ConfigurationId.First;
         Decided = before?.Decided ?? Slot.None;
-        Applied = before?.Applied ?? core.Snapshot?.Slot ?? Slot.None;
+        Applied = before?.Applied ?? core.Log.Replica.Snapshot?.Slot ?? Slot.None;
     }
 
     public required Action<string> Fail { get; init; }
@@ -69,22 +69,23 @@ internal sealed class ReplicaWatch
     }
 
     /// <summary>Tells the hash by which the log names its snapshot, for an owner that does not see the blocks.</summary>
-    public void FollowSnapshot(GroupCore core)
+    public void FollowSnapshot(RingCore core)
     {
         // Each founder of a split's child has cut its own change sets, so their bytes say nothing about each other.
-        if (core.Snapshot is { } snapshot && snapshot.Slot != _snapshot && core.SnapshotFormat != Node.Replicated.SnapshotChanges.Format)
+        if (core.Log.Replica.Snapshot is { } snapshot && snapshot.Slot != _snapshot
+            && core.Log.Snapshots.Format != Node.Replicated.SnapshotChanges.Format)
         {
             // Replicas in memory and on disk write other bytes for one state.
-            int kind = core.SnapshotFormat < Node.Replicated.SnapshotHead.Format ? 0 : core.SnapshotFormat;
+            int kind = core.Log.Snapshots.Format < Node.Replicated.SnapshotHead.Format ? 0 : core.Log.Snapshots.Format;
             _snapshots[_snapshot = snapshot.Slot] = (snapshot.ContentHash.ToString("x32", CultureInfo.InvariantCulture), kind);
             TellSnapshots();
         }
     }
 
     /// <summary>Notes for readers of the trace what it is now: whether it votes, in which configuration, under which id.</summary>
-    public void FollowPlace(GroupCore core)
+    public void FollowPlace(RingCore core)
     {
-        (ReplicaRole Role, ConfigurationId Configuration) place = (core.Members.Role, core.Members.Configuration);
+        (ReplicaRole Role, ConfigurationId Configuration) place = (core.Log.Members.Role, core.Log.Members.Configuration);
         if (place != _place)
         {
             _place = place;
@@ -93,20 +94,20 @@ internal sealed class ReplicaWatch
     }
 
     /// <summary>Tells what it has decided since, and by which snapshots it has skipped anything.</summary>
-    public void FollowLog(GroupCore core)
+    public void FollowLog(RingCore core)
     {
-        if (LeadsIn is not null && core.LeadsIn is null)
+        if (LeadsIn is not null && core.Log.LeadsIn is null)
         {
             OnSteppedDown?.Invoke();
         }
 
-        LeadsIn = core.LeadsIn;
+        LeadsIn = core.Log.LeadsIn;
         ConfigurationId configuration = _configuration;
-        while (Decided < core.Decided)
+        while (Decided < core.Log.Replica.Decided)
         {
-            if (core.BatchAt(Decided + 1) is not { } batch)
+            if (core.Log.Replica.BatchAt(Decided + 1) is not { } batch)
             {
-                if (core.Snapshot is not { } snapshot || snapshot.Slot <= Decided)
+                if (core.Log.Replica.Snapshot is not { } snapshot || snapshot.Slot <= Decided)
                 {
                     Fail(string.Create(CultureInfo.InvariantCulture, $"{Replica}: slot {Decided + 1} is decided and neither in the log nor in a snapshot."));
                     return;
@@ -125,8 +126,8 @@ internal sealed class ReplicaWatch
             }
         }
 
-        _configuration = core.Members.Configuration;
-        if (core.Members.Role == ReplicaRole.Voter && configuration.CompareTo(_configuration) > 0)
+        _configuration = core.Log.Members.Configuration;
+        if (core.Log.Members.Role == ReplicaRole.Voter && configuration.CompareTo(_configuration) > 0)
         {
             Fail(string.Create(
                 CultureInfo.InvariantCulture, $"{Replica}: it votes in configuration {_configuration} although it has decided the stop-sign that leads to {configuration}."));
@@ -134,33 +135,36 @@ internal sealed class ReplicaWatch
     }
 
     /// <summary>Tells how far it has applied since, and what all of it came to.</summary>
-    public void FollowState(GroupCore core)
+    public void FollowState(RingCore core)
     {
-        _configuration = core.Members.Configuration;
-        if (core.Applied == Applied || core.Deploy.IsCrossing)
+        _configuration = core.Log.Members.Configuration;
+        if (core.AppliedRing.Applied == Applied || core.Log.Deploy.IsCrossing)
         {
             return;
         }
 
-        if (core.Applied < Applied || core.Applied > core.Decided)
+        if (core.AppliedRing.Applied < Applied || core.AppliedRing.Applied > core.Log.Replica.Decided)
         {
-            Fail(string.Create(CultureInfo.InvariantCulture, $"{Replica}: it has applied through slot {core.Applied}, before it was {Applied}; decided is {core.Decided}."));
+            Fail(string.Create(
+                CultureInfo.InvariantCulture,
+                $"{Replica}: it has applied through slot {core.AppliedRing.Applied}, before it was {Applied}; "
+                + $"decided is {core.Log.Replica.Decided}."));
             return;
         }
 
         UInt128 chain = core.View.Chain;
-        _agreement.Applied(Replica, Applied + 1, (int)(core.Applied.Value - Applied.Value), (ulong)(chain ^ (chain >> 64)));
-        Applied = core.Applied;
+        _agreement.Applied(Replica, Applied + 1, (int)(core.AppliedRing.Applied.Value - Applied.Value), (ulong)(chain ^ (chain >> 64)));
+        Applied = core.AppliedRing.Applied;
         TellSnapshots();
     }
 
     /// <summary>Tells that it could have served a read under a lease in the turn that has just ended, if it could.</summary>
-    public void FollowLease(GroupCore core, long nowMs)
+    public void FollowLease(RingCore core, long nowMs)
     {
-        if (core.LeadsIn is { } ballot && core.View is { HoldsLease: true } view && view.SteppedAtMs == nowMs)
+        if (core.Log.LeadsIn is { } ballot && core.View is { HoldsLease: true } view && view.SteppedAtMs == nowMs)
         {
             // Held at two turns in one epoch, it was nobody else's in between: a higher epoch would have ended this one, and a lower one's lease was over before.
-            var epoch = new Epoch(core.Members.Configuration, ballot);
+            var epoch = new Epoch(core.Log.Members.Configuration, ballot);
             long since = _lease.Epoch == epoch ? _lease.At : NowUs();
             _lease = (epoch, NowUs());
             _agreement.LeaseServed(Replica.Group, Replica.Node, since, NowUs());

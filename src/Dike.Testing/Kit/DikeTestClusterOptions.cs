@@ -47,7 +47,7 @@ public sealed class DikeTestClusterOptions
     internal Action<string>? Log { get; init; }
 
     /// <summary>Takes each batch that a replica learns to be decided.</summary>
-    internal Action<Node.Groups.GroupCore, Paxos.EntryBatch>? OnDecided { get; set; }
+    internal Action<Node.Groups.RingCore, Paxos.EntryBatch>? OnDecided { get; set; }
 
     /// <summary>Whether a simulation has no faults but those of its workload.</summary>
     internal bool IsCalm { get; set; }

@@ -40,7 +40,7 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
     }
 
     private static bool IsTidy(VirtualNode node) =>
-        node.Replicas.All(one => one.Members.Role == ReplicaRole.Voter) && node.SnapshotGroups.All(group => node.ReplicaOf(group) is not null);
+        node.Replicas.All(one => one.Log.Members.Role == ReplicaRole.Voter) && node.SnapshotGroups.All(group => node.ReplicaOf(group) is not null);
 
     private static bool SeesSpreadZones(VirtualNode node)
     {
@@ -243,7 +243,8 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
         for (int look = 0; look < 100 && survivor is null; look++)
         {
             await WaitAsync(Moment / 50).ConfigureAwait(false);
-            if (node.ReplicaOf(partition.Group) is { LeaderNode: not null, Members: { Current.Length: 2, IsChanging: false } members }
+            if (node.ReplicaOf(partition.Group)
+                is { Log.Leadership.LeaderNode: not null, Log.Members: { Current.Length: 2, IsChanging: false } members }
                 && members.Role == ReplicaRole.Voter)
             {
                 survivor = members.Current.First(member => member.Node != node.Name).Node;
@@ -282,9 +283,9 @@ internal sealed class MembershipFaults(VirtualCluster cluster) : FaultSource(clu
     /// <summary>Replicas that were deleted take part in no final comparison, so their outcomes are compared on the way.</summary>
     private void CheckAgreement()
     {
-        foreach (GroupCore replica in Cluster.Replicas.Where(one => !one.Deploy.IsCrossing))
+        foreach (RingCore replica in Cluster.Replicas.Where(one => !one.Log.Deploy.IsCrossing))
         {
-            (int Group, Slot Slot) at = (replica.Description.Group.Value, replica.Applied);
+            (int Group, Slot Slot) at = (replica.Description.Group.Value, replica.AppliedRing.Applied);
             if (!_chains.TryAdd(at, replica.View.Chain) && _chains[at] != replica.View.Chain)
             {
                 throw new DikeTestException(Cluster.Seed, $"Two replicas of group {at.Group} differ at slot {at.Slot}.");

@@ -73,7 +73,7 @@ internal sealed class IdleWait(VirtualCluster cluster)
         // A due timer may still fill the outbox.
         foreach ((string ring, int partition, int group) in Groups().Where(one => !_rested.Contains(one.Group)))
         {
-            GroupCore leader = cluster.LeaderOf(group)!.ReplicaOf(group)!;
+            RingCore leader = cluster.LeaderOf(group)!.ReplicaOf(group)!;
             if (leader.NextTimerDue <= cluster.Loop.Now.UtcTicks)
             {
                 pending.Add(new PendingWork(ring, partition, leader, null));
@@ -98,7 +98,7 @@ internal sealed class IdleWait(VirtualCluster cluster)
     /// <summary>The oldest item of each list.</summary>
     private IEnumerable<PendingWork> Find(string ring, int partition, int group)
     {
-        GroupCore? leader = cluster.LeaderOf(group)?.ReplicaOf(group);
+        RingCore? leader = cluster.LeaderOf(group)?.ReplicaOf(group);
         if (leader is not { Outbox.HasCaughtUp: true })
         {
             yield return new PendingWork(ring, partition, null, null);

@@ -30,7 +30,7 @@ internal sealed class MapWatch(VirtualNode node, VirtualCluster cluster)
         Require(cluster.Loop.Elapsed - _excusedAt < 10 * cluster.Settings.HeartbeatInterval, "has space again and does not save its map");
         foreach (GroupHost host in groups.All)
         {
-            if (!host.IsHalted && host.Core.Members.Role == ReplicaRole.Learner && _learners.Add(host) && map != _saved)
+            if (!host.IsHalted && host.Core.Log.Members.Role == ReplicaRole.Learner && _learners.Add(host) && map != _saved)
             {
                 ClusterMap? left = new MapStore(parts.Files.Directory).Load(cluster.Fail);
                 Require(left?.Find(host.Description.Group.Value)?.Needs(node.Name) != false, "opens a replica that its saved map would delete");

@@ -10,7 +10,7 @@ namespace Dike.Testing.Virtual;
 internal sealed class NodeWatch(int node, VirtualCluster cluster)
 {
     private readonly Dictionary<int, DiskView> _disks = [];
-    private readonly Dictionary<int, (GroupCore Core, ReplicaWatch Watch)> _replicas = [];
+    private readonly Dictionary<int, (RingCore Core, ReplicaWatch Watch)> _replicas = [];
     private readonly HashSet<int> _written = [];
     private (LogRecord[] Records, long Position) _writing = ([], 0);
     private long _synced;
@@ -58,7 +58,7 @@ internal sealed class NodeWatch(int node, VirtualCluster cluster)
                 cluster.Fail($"Node {node} votes in a configuration of group {group} in which it has deleted its vote: {disk}.");
             }
 
-            if (_replicas.TryGetValue(group, out (GroupCore Core, ReplicaWatch Watch) seen))
+            if (_replicas.TryGetValue(group, out (RingCore Core, ReplicaWatch Watch) seen))
             {
                 Agreement.Synced(seen.Watch.Replica, disk.ToVote());
             }
@@ -94,16 +94,16 @@ internal sealed class NodeWatch(int node, VirtualCluster cluster)
         }
     }
 
-    private void Look(int group, GroupCore core, long nowMs)
+    private void Look(int group, RingCore core, long nowMs)
     {
         ReplicaWatch seen = Meet(group, core);
-        if (core.LeadsIn is { } ballot && seen.LeadsIn != ballot)
+        if (core.Log.LeadsIn is { } ballot && seen.LeadsIn != ballot)
         {
-            Agreement.Configured(group, core.Members.Configuration, [.. core.Members.Current.Select(member => member.Id)]);
-            Agreement.Led(seen.Replica, new Epoch(core.Members.Configuration, ballot));
+            Agreement.Configured(group, core.Log.Members.Configuration, [.. core.Log.Members.Current.Select(member => member.Id)]);
+            Agreement.Led(seen.Replica, new Epoch(core.Log.Members.Configuration, ballot));
         }
 
-        if (core.Decided != seen.Decided || core.LeadsIn != seen.LeadsIn)
+        if (core.Log.Replica.Decided != seen.Decided || core.Log.LeadsIn != seen.LeadsIn)
         {
             seen.FollowLog(core);
         }
@@ -113,11 +113,11 @@ internal sealed class NodeWatch(int node, VirtualCluster cluster)
         seen.FollowLease(core, nowMs);
     }
 
-    private ReplicaWatch Meet(int group, GroupCore core)
+    private ReplicaWatch Meet(int group, RingCore core)
     {
         // A learner has no vote to keep, and may be deleted and invited again under its id. It is followed under a stand-in.
-        bool votes = core.Members.Role == ReplicaRole.Voter;
-        var replica = new ObservedReplica(group, node, votes ? core.Members.Here.Id : new ReplicaId(uint.MaxValue - (uint)node));
+        bool votes = core.Log.Members.Role == ReplicaRole.Voter;
+        var replica = new ObservedReplica(group, node, votes ? core.Log.Members.Here.Id : new ReplicaId(uint.MaxValue - (uint)node));
         ReplicaWatch? before = _replicas.GetValueOrDefault(group) is var known && known.Core == core ? known.Watch : null;
         if (before?.Replica == replica)
         {

@@ -4,7 +4,7 @@ using Dike.Node.Replicated;
 namespace Dike.Testing.Virtual;
 
 /// <summary>One reason why a group is not idle. Without an item it is a transaction or a timer, or the lack of a leader.</summary>
-internal sealed record PendingWork(string Ring, int Partition, GroupCore? Leader, OutboxItem? Item)
+internal sealed record PendingWork(string Ring, int Partition, RingCore? Leader, OutboxItem? Item)
 {
     /// <summary>Null unless the item is an effect that this build has.</summary>
     public EffectPolicy? Policy => Item?.Kind == WorkKind.Effect
@@ -12,7 +12,7 @@ internal sealed record PendingWork(string Ring, int Partition, GroupCore? Leader
         : null;
 
     /// <summary>The next event of each registered consumer that has one, as an item whose peer is the consumer.</summary>
-    public static IEnumerable<PendingWork> OfConsumers(GroupCore leader, bool ignoresPaused) =>
+    public static IEnumerable<PendingWork> OfConsumers(RingCore leader, bool ignoresPaused) =>
         from consumer in leader.Feed.Policy.Consumers
         let position = leader.AppliedRing.Events.Find(consumer.Consumer) ?? new(consumer.Consumer)
         where position.State == DikeConsumerState.Running && !(ignoresPaused && leader.AppliedRing.Outbox.Head.IsPaused)
@@ -28,13 +28,13 @@ internal sealed record PendingWork(string Ring, int Partition, GroupCore? Leader
         : Item.Kind == WorkKind.Event ? DescribeConsumer(Leader, Item)
         : Describe(Leader, Item));
 
-    private static string DescribeConsumer(GroupCore leader, OutboxItem next) =>
+    private static string DescribeConsumer(RingCore leader, OutboxItem next) =>
         $"consumer '{next.PeerKey}', at {(next.Sequence == 0 ? "its start or a parked event" : $"an event of key '{next.Key}'")}. " + (
         leader.AppliedRing.Outbox.Head.IsPaused
             ? "It is paused with the effects, as after a restore. Call Client.Admin.ResumeEffectsAsync()."
             : $"Last error: {leader.Feed.Find(next.PeerKey)?.Error ?? "none."}");
 
-    private static string Describe(GroupCore leader, OutboxItem item)
+    private static string Describe(RingCore leader, OutboxItem item)
     {
         OutboxTable table = leader.AppliedRing.Outbox;
         string method = leader.AppliedRing.Contract.Find(item.Method)?.Name ?? $"{item.Method:x8}";

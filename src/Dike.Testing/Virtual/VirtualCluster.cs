@@ -25,7 +25,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     private readonly List<VirtualNode> _everyNode;
     private readonly DeterministicRandom _evictions;
     private readonly DeterministicRandom _repeats;
-    private readonly List<Func<VirtualNode, GroupCore, bool>> _allowedStalls = [];
+    private readonly List<Func<VirtualNode, RingCore, bool>> _allowedStalls = [];
 
     public VirtualCluster(DikeTestClusterOptions options, int seed, TimeSpan latency)
     {
@@ -88,7 +88,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
 
     public bool RunsDelegates => Nodes.Any(node => node.Runtime?.Member?.Replies.IsBusy == true);
 
-    public IEnumerable<GroupCore> Replicas => Nodes.SelectMany(node => node.Replicas);
+    public IEnumerable<RingCore> Replicas => Nodes.SelectMany(node => node.Replicas);
 
     public ImmutableArray<RingRoute> Rings =>
         Nodes.Select(node => node.Shard?.Routes ?? RoutingTable.Empty).MaxBy(routes => (routes.Version, routes.Rings.Length))!.Rings;
@@ -228,24 +228,25 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
 
         bool HasCaughtUp(int group)
         {
-            if (LeaderOf(group)?.ReplicaOf(group) is not { Members.Keeper.IsBusy: false, IsTransferring: false } leader)
+            if (LeaderOf(group)?.ReplicaOf(group) is not { Log.Members.Keeper.IsBusy: false, Log.Replica.IsTransferring: false } leader)
             {
                 return false;
             }
 
-            goals.TryAdd(group, leader.Decided);
-            return leader.Members.Current.All(member => NodeOf(member).ReplicaOf(group) is { } replica
-                && replica.LeaderNode == leader.LeaderNode
-                && ((replica.HasCaughtUp && replica.Applied >= goals[group])
-                    || (replica is { Deploy.Status.Stage: DeployStage.Standby, Members.Role: ReplicaRole.Voter }
-                        && replica.Decided >= goals[group])));
+            goals.TryAdd(group, leader.Log.Replica.Decided);
+            return leader.Log.Members.Current.All(member => NodeOf(member).ReplicaOf(group) is { } replica
+                && replica.Log.Leadership.LeaderNode == leader.Log.Leadership.LeaderNode
+                && ((replica.HasCaughtUp && replica.AppliedRing.Applied >= goals[group])
+                    || (replica is { Log.Deploy.Status.Stage: DeployStage.Standby, Log.Members.Role: ReplicaRole.Voter }
+                        && replica.Log.Replica.Decided >= goals[group])));
         }
     }
 
     /// <summary>The node that leads a group and that a majority follows, or null. A leader that was just cut off does not count.</summary>
     public VirtualNode? LeaderOf(int group) => Nodes.FirstOrDefault(node =>
-        node.ReplicaOf(group) is { IsLeader: true, Members.Current: var members }
-        && 2 * members.Count(one => !Network.IsCut(node.Name, one.Node) && NodeOf(one).ReplicaOf(group)?.LeaderNode == node.Name) > members.Length);
+        node.ReplicaOf(group) is { IsLeader: true, Log.Members.Current: var members }
+        && 2 * members.Count(
+            one => !Network.IsCut(node.Name, one.Node) && NodeOf(one).ReplicaOf(group)?.Log.Leadership.LeaderNode == node.Name) > members.Length);
 
     /// <summary>Restarts the running nodes one by one, each from fresh snapshots.</summary>
     public async Task SnapshotAndRestoreAsync(IReadOnlyList<VirtualNode> nodes)
@@ -327,7 +328,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
 
     public void Note(string text) => _options.Log?.Invoke(Stamp(text));
 
-    public void NoteDecided(GroupCore replica, Paxos.EntryBatch batch) => _options.OnDecided?.Invoke(replica, batch);
+    public void NoteDecided(RingCore replica, Paxos.EntryBatch batch) => _options.OnDecided?.Invoke(replica, batch);
 
     public string Describe() => string.Concat(Nodes.Select(Describe));
 
@@ -348,7 +349,7 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
         TaskScheduler.Default);
 
     /// <summary>Lets the replicas that meet a condition lack their group's version. Any other stall still fails the run.</summary>
-    public void AllowStalls(Func<VirtualNode, GroupCore, bool> condition)
+    public void AllowStalls(Func<VirtualNode, RingCore, bool> condition)
     {
         _problems.AllowsStalls = true;
         _allowedStalls.Add(condition);
@@ -379,9 +380,9 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     {
         foreach (VirtualNode node in _everyNode)
         {
-            foreach (GroupCore replica in node.Logs)
+            foreach (RingCore replica in node.Logs)
             {
-                if (replica.StalledReason is { } reason && !_allowedStalls.Exists(isAllowed => isAllowed(node, replica)))
+                if (replica.Log.Loop.StalledReason is { } reason && !_allowedStalls.Exists(isAllowed => isAllowed(node, replica)))
                 {
                     Fail($"The replica of group {replica.Description.Group} on {node.Name} has stalled. {reason}");
                 }
@@ -404,9 +405,10 @@ internal sealed class VirtualCluster : IServiceProvider, IDisposable
     }
 
     private static string Describe(VirtualNode node) => string.Concat(node.Logs.Select(replica =>
-        $"\n  group {replica.Description.Group} on {node.Name}: {replica.Members.Role} in configuration {replica.Members.Configuration} "
-        + $"({string.Join(", ", replica.Members.Current.Select(member => member.Node))}), applied {replica.Applied} of {replica.Last}, "
-        + $"leader {replica.LeaderNode ?? "none"}. {replica.Members.Keeper.Obstacle} {replica.Deploy.Status?.Text}"));
+        $"\n  group {replica.Description.Group} on {node.Name}: {replica.Log.Members.Role} in configuration {replica.Log.Members.Configuration} "
+        + $"({string.Join(", ", replica.Log.Members.Current.Select(member => member.Node))}), "
+        + $"applied {replica.AppliedRing.Applied} of {replica.Log.Replica.Last}, "
+        + $"leader {replica.Log.Leadership.LeaderNode ?? "none"}. {replica.Log.Members.Keeper.Obstacle} {replica.Log.Deploy.Status?.Text}"));
 
     private void Fail(Exception error) => _problems.First ??= ((error as DikeTestException)?.Reason ?? error.Message, error);
 

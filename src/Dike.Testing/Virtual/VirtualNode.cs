@@ -53,10 +53,10 @@ internal sealed class VirtualNode(int number, VirtualCluster cluster)
     public Shard? Shard => Runtime?.Member?.Shard;
 
     /// <summary>The groups that have a log. A shared log is among them, and its rings are not.</summary>
-    public IEnumerable<GroupCore> Logs => Running.Select(host => host.Core);
+    public IEnumerable<RingCore> Logs => Running.Select(host => host.Core);
 
     /// <summary>The <see cref="Logs"/>, each followed by the rings that it hosts.</summary>
-    public IEnumerable<GroupCore> Replicas => Running.SelectMany(host => host.Hosted.Prepend(host), (_, host) => host.Core);
+    public IEnumerable<RingCore> Replicas => Running.SelectMany(host => host.Hosted.Prepend(host), (_, host) => host.Core);
 
     /// <summary>The groups that have a snapshot file of their own here.</summary>
     public IEnumerable<int> SnapshotGroups => Disk.Paths.Where(path => Path.GetExtension(path) == ".snapshot")
@@ -64,7 +64,7 @@ internal sealed class VirtualNode(int number, VirtualCluster cluster)
 
     private IEnumerable<GroupHost> Running => Shard?.Groups.All.Where(host => !host.IsHalted) ?? [];
 
-    public GroupCore? ReplicaOf(int group) => Shard?.Groups.Find(group) is { IsHalted: false } host ? host.Core : null;
+    public RingCore? ReplicaOf(int group) => Shard?.Groups.Find(group) is { IsHalted: false } host ? host.Core : null;
 
     /// <summary>Starts the node, after killing it if it runs.</summary>
     public async Task StartAsync()
@@ -164,14 +164,14 @@ internal sealed class VirtualNode(int number, VirtualCluster cluster)
     /// <summary>Makes every replica save what it has applied, so that the next start restores it.</summary>
     public async Task SnapshotAsync()
     {
-        (GroupCore Replica, long Slot)[] wanted = [.. Logs.Select(replica => (replica, replica.Applied.Value))];
+        (RingCore Replica, long Slot)[] wanted = [.. Logs.Select(replica => (replica, replica.AppliedRing.Applied.Value))];
         await cluster.UntilAsync($"{Name} to save its snapshots", () =>
         {
-            GroupCore[] behind = [.. wanted.Where(one => (one.Replica.Snapshot?.Slot.Value ?? 0) < one.Slot).Select(one => one.Replica)];
-            behind = [.. behind.Intersect(Logs).Where(replica => !replica.Deploy.IsWaiting)];
+            RingCore[] behind = [.. wanted.Where(one => (one.Replica.Log.Replica.Snapshot?.Slot.Value ?? 0) < one.Slot).Select(one => one.Replica)];
+            behind = [.. behind.Intersect(Logs).Where(replica => !replica.Log.Deploy.IsWaiting)];
 
             // Also one that is under way: it may wait for the turn of a member that joined after its slot.
-            foreach (GroupCore replica in behind)
+            foreach (RingCore replica in behind)
             {
                 Runtime?.Queue.Post(new GroupOrder(replica.Description.Group, TakeSnapshot));
             }
@@ -217,6 +217,6 @@ internal sealed class VirtualNode(int number, VirtualCluster cluster)
         }
     }
 
-    private static void TakeSnapshot(GroupCore core, Moment now, GroupOutputs outputs) =>
-        core.Obey(static (orders, isForced, effects) => orders.TakeSnapshot(isForced, effects), true, now, outputs);
+    private static void TakeSnapshot(RingCore core, Moment now, GroupOutputs outputs) =>
+        core.Log.Obey(static (orders, isForced, effects) => orders.TakeSnapshot(isForced, effects), true, now, outputs);
 }

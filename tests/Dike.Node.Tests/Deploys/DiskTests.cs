@@ -22,7 +22,7 @@ public sealed class DiskTests
         long before = Traffic(node);
         await run.PayAsync(1);
         await node.SnapshotAsync();
-        Assert.InRange(Traffic(node) - before + ReplicaOn(node).Snapshot!.Bytes, 1, LittleBytes);
+        Assert.InRange(Traffic(node) - before + ReplicaOn(node).Log.Replica.Snapshot!.Bytes, 1, LittleBytes);
 
         await run.PayAsync(1);
         await run.StartAsync<Wallet>(node);
@@ -84,11 +84,11 @@ public sealed class DiskTests
         await run.StartAsync<WideWallet>(run.Nodes[1..]);
         await run.WaitAsync(30);
         Assert.Contains(run.Log, line => line.Contains("waits for space to load its snapshot", StringComparison.Ordinal));
-        Assert.Null(ReplicaOn(node).Deploy.Takeover.Trial.Verdict);
+        Assert.Null(ReplicaOn(node).Log.Deploy.Takeover.Trial.Verdict);
 
         node.Disk.Records.IsFull = () => false;
 
-        await run.Cluster.UntilAsync("the trial", () => ReplicaOn(node).Deploy.Takeover.Trial.Verdict is not null);
+        await run.Cluster.UntilAsync("the trial", () => ReplicaOn(node).Log.Deploy.Takeover.Trial.Verdict is not null);
     });
 
     [SlowFact]
@@ -154,7 +154,7 @@ public sealed class DiskTests
         run.Configure = (_, options) => options.SavesAtRest = false;
         await run.RollAsync<Wallet>(away, away);
 
-        Assert.Equal(SnapshotHead.FormatWithRecords, ReplicaOn(away).SnapshotFormat);
+        Assert.Equal(SnapshotHead.FormatWithRecords, ReplicaOn(away).Log.Snapshots.Format);
         await VerifyAsync(run);
     });
 
@@ -173,7 +173,7 @@ public sealed class DiskTests
         await Task.WhenAll(Enumerable.Range(0, Keys).Select(number => run.PayAsync(number, Key(number))));
         UseDisk(run, movesToMemory: false);
         await run.RollAsync<Wallet>(Running(run));
-        await run.Cluster.UntilAsync("the move", () => Running(run).All(node => ReplicaOn(node).SnapshotFormat == SnapshotHead.Format));
+        await run.Cluster.UntilAsync("the move", () => Running(run).All(node => ReplicaOn(node).Log.Snapshots.Format == SnapshotHead.Format));
         await ChangeAsync(run, 1);
         await run.WaitAsync(4);
         return Running(run);

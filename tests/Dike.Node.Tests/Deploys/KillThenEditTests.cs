@@ -124,7 +124,7 @@ public sealed class KillThenEditTests
 
         await run.RollAsync(Old, run.Nodes);
         await run.RollAsync(machines => RaisedWallets.Guarded(machines.Add<CappedKitty>()), run.Nodes);
-        await run.Cluster.UntilAsync("version 2", () => run.Nodes[0].ReplicaOf(1)!.Version.Number == 2);
+        await run.Cluster.UntilAsync("version 2", () => run.Nodes[0].ReplicaOf(1)!.AppliedRing.Version.Number == 2);
     });
 
     [Fact]
@@ -154,7 +154,7 @@ public sealed class KillThenEditTests
         run.Cluster.AllowHalts();
         await run.In(First).DepositAsync(200);
         Task<int> crashing = run.In(First).DepositAsync(13);
-        for (int restarts = 0; !run.Nodes.All(node => node.ReplicaOf(First)?.QuarantineReason is not null); restarts++)
+        for (int restarts = 0; !run.Nodes.All(node => node.ReplicaOf(First)?.Log.Loop.QuarantineReason is not null); restarts++)
         {
             Assert.InRange(restarts, 0, 30);
             await run.WaitAsync(0.3);
@@ -173,7 +173,7 @@ public sealed class KillThenEditTests
     {
         run.Cluster.AllowHalts();
         Task<int> crashing = run.In(First).DepositAsync(13);
-        for (int restarts = 0; run.Nodes[0].ReplicaOf(First)?.QuarantineReason is null; restarts++)
+        for (int restarts = 0; run.Nodes[0].ReplicaOf(First)?.Log.Loop.QuarantineReason is null; restarts++)
         {
             Assert.InRange(restarts, 0, 30);
             await run.WaitAsync(0.3);
@@ -182,7 +182,7 @@ public sealed class KillThenEditTests
         }
 
         // This edit misses the command that crashes.
-        string skip = Regex.Match(run.Nodes[0].ReplicaOf(First)!.QuarantineReason!, @"dike skip --node \S+ \d+ \d+").Value;
+        string skip = Regex.Match(run.Nodes[0].ReplicaOf(First)!.Log.Loop.QuarantineReason!, @"dike skip --node \S+ \d+ \d+").Value;
         await run.StartAsync(machines => machines.Add<Wallet>().Add(EditedBuild.Of<Kitty, CappedKitty>("Withdraw")), run.Nodes);
 
         Assert.Contains($"run '{skip}' under the previous build", await run.RefusalAsync(First), StringComparison.Ordinal);

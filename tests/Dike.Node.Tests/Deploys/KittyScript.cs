@@ -41,11 +41,11 @@ internal static class KittyScript
         transaction.Kitty("key", to).Deposit(amount);
     });
 
-    public static GroupCore? ReplicaOf(this VirtualNode node, string ring) => node.Replicas.FirstOrDefault(one => one.Description.Ring == ring);
+    public static RingCore? ReplicaOf(this VirtualNode node, string ring) => node.Replicas.FirstOrDefault(one => one.Description.Ring == ring);
 
     public static async Task<string> RefusalAsync(this DeployScript run, string ring)
     {
-        await run.Cluster.UntilAsync("a refusal", () => run.Nodes[0].ReplicaOf(ring)?.Deploy.Status?.Stage == DeployStage.Refused);
-        return run.Nodes[0].ReplicaOf(ring)!.Deploy.Status!.Text;
+        await run.Cluster.UntilAsync("a refusal", () => run.Nodes[0].ReplicaOf(ring)?.Log.Deploy.Status?.Stage == DeployStage.Refused);
+        return run.Nodes[0].ReplicaOf(ring)!.Log.Deploy.Status!.Text;
     }
 }

@@ -27,17 +27,17 @@ public sealed class LiveCopyTests
     [InlineData(true)]
     public Task Migration_ServesDuringTheCopy_AndSwitchesPastTheLastSnapshot(bool isOnDisk) => RunLoadedAsync(isOnDisk, async (run, load) =>
     {
-        GroupCore leader = await BeginAsync(run);
+        RingCore leader = await BeginAsync(run);
         long before = load.Calls;
         await ReachAsync(run, leader, Moment.Pause);
-        Slot[] saved = [.. run.Nodes[..2].Select(node => ReplicaOn(node).Snapshot!.Slot)];
+        Slot[] saved = [.. run.Nodes[..2].Select(node => ReplicaOn(node).Log.Replica.Snapshot!.Slot)];
         Assert.True(load.Calls > before, "No call was served during the copy.");
 
         await ReachAsync(run, leader, Moment.Switch);
-        Slot last = leader.Last;
-        Assert.Equal(saved, run.Nodes[..2].Select(node => ReplicaOn(node).Snapshot!.Slot));
-        await WatchAsync(run, "the decision", () => leader.Decided >= last);
-        RevisionChange change = RevisionChange.In(leader.BatchAt(last)!)!;
+        Slot last = leader.Log.Replica.Last;
+        Assert.Equal(saved, run.Nodes[..2].Select(node => ReplicaOn(node).Log.Replica.Snapshot!.Slot));
+        await WatchAsync(run, "the decision", () => leader.Log.Replica.Decided >= last);
+        RevisionChange change = RevisionChange.In(leader.Log.Replica.BatchAt(last)!)!;
         Assert.Equal(RevisionChangeKind.Switch, change.Kind);
         Assert.All(saved, slot => Assert.True(slot < change.Base));
         await run.RollAsync<WideWallet>(run.Nodes[2]);
@@ -63,8 +63,8 @@ public sealed class LiveCopyTests
     [SlowFact]
     public Task NewBuild_StartsFromTheOldSnapshotAndTheLoggedSets_WithoutTheOldNode() => RunLoadedAsync(isOnDisk: false, async (run, _) =>
     {
-        GroupCore leader = await BeginAsync(run);
-        await WatchAsync(run, "the switch to be decided", () => leader.Deploy.IsWaiting);
+        RingCore leader = await BeginAsync(run);
+        await WatchAsync(run, "the switch to be decided", () => leader.Log.Deploy.IsWaiting);
         run.Nodes[2].Kill();
         await run.StartAsync<WideWallet>(run.Nodes[..2]);
 
@@ -86,22 +86,22 @@ public sealed class LiveCopyTests
     [SlowFact]
     public Task Rollback_DuringTheCopy_KeepsTheOldBuild() => RunLoadedAsync(isOnDisk: true, async (run, _) =>
     {
-        GroupCore leader = await BeginAsync(run);
+        RingCore leader = await BeginAsync(run);
         await ReachAsync(run, leader, Moment.SetIsApplied);
         await run.StartAsync<Wallet>(run.Nodes[..2]);
 
-        await run.Cluster.UntilAsync("the end of the copy", () => run.Nodes.All(node => node.ReplicaOf(1)?.Deploy.IsBusy == false));
+        await run.Cluster.UntilAsync("the end of the copy", () => run.Nodes.All(node => node.ReplicaOf(1)?.Log.Deploy.IsBusy == false));
         Assert.Equal(0, run.Switches);
     });
 
     [SlowFact]
     public Task SetsThatDoNotShrink_SlowTheWriters_AndTheDeployEnds() => RunLoadedAsync(isOnDisk: false, async (run, _) =>
     {
-        GroupCore leader = await BeginAsync(run);
+        RingCore leader = await BeginAsync(run);
 
-        await WatchAsync(run, "slowed writers", () => leader.Deploy.Pace?.Allowance < int.MaxValue);
+        await WatchAsync(run, "slowed writers", () => leader.Log.Deploy.Pace?.Allowance < int.MaxValue);
         await UntilSwitchedAsync(run);
-        Assert.Null(leader.Deploy.Pace);
+        Assert.Null(leader.Log.Deploy.Pace);
         Assert.Contains(run.Log, line => line.Contains("Commands are slowed", StringComparison.Ordinal));
         await run.RollAsync<WideWallet>(run.Nodes[2]);
     });
@@ -112,10 +112,10 @@ public sealed class LiveCopyTests
         async run =>
         {
             await Task.WhenAll(Enumerable.Range(0, Keys).Select(number => run.PayAsync(0, Key(number))));
-            GroupCore leader = await BeginAsync(run, untilCopy: false);
+            RingCore leader = await BeginAsync(run, untilCopy: false);
 
-            await WatchAsync(run, "the pause", () => leader.Deploy.IsPaused);
-            Assert.Null(leader.Deploy.Pace);
+            await WatchAsync(run, "the pause", () => leader.Log.Deploy.IsPaused);
+            Assert.Null(leader.Log.Deploy.Pace);
             await UntilSwitchedAsync(run);
         },
         configure: (_, options) => options.Cluster.MaxFeatureLevel = FeatureLevels.Floor);
@@ -130,7 +130,7 @@ public sealed class LiveCopyTests
             await run.Nodes[1].StopAsync();
             await run.StartAsync<Wallet>(run.Nodes[1]);
             var load = new Load(run);
-            await WatchAsync(run, "the copy", () => ReplicaOn(run.Nodes[0]).Deploy.IsFollowingSets);
+            await WatchAsync(run, "the copy", () => ReplicaOn(run.Nodes[0]).Log.Deploy.IsFollowingSets);
             await run.PayAsync(int.MaxValue - 1);
 
             Assert.Contains("'key' cannot be migrated", await run.RefusalAsync(run.Nodes[0]), StringComparison.Ordinal);
@@ -166,11 +166,11 @@ public sealed class LiveCopyTests
     [SlowFact]
     public Task Purge_WaitsForTheCopy() => RunLoadedAsync(isOnDisk: false, async (run, _) =>
     {
-        GroupCore leader = await BeginAsync(run);
+        RingCore leader = await BeginAsync(run);
         await run.Client.Admin.PurgeAsync();
 
         Assert.Equal(1, run.Switches);
-        Assert.True(leader.Snapshot!.Slot >= ReplicaOn(run.Nodes[0]).AppliedRing.Tables.Revision.Since);
+        Assert.True(leader.Log.Replica.Snapshot!.Slot >= ReplicaOn(run.Nodes[0]).AppliedRing.Tables.Revision.Since);
         await run.RollAsync<WideWallet>(run.Nodes[2]);
     });
 
@@ -186,14 +186,14 @@ public sealed class LiveCopyTests
             await run.Client.Admin.Cluster.SnapshotAsync();
             await run.RollAsync(AddWide, run.Nodes[0]);
             await run.Nodes[1].StopAsync();
-            GroupCore leader = ReplicaOn(run.Nodes[2]);
+            RingCore leader = ReplicaOn(run.Nodes[2]);
             int switches = run.Switches;
             Task paying = PayUntilTheSwitchAsync();
             await run.WaitAsync(1);
             Task starting = run.StartAsync(AddWide, run.Nodes[1]);
 
-            await WatchAsync(run, "the pause", () => leader.Deploy.IsPaused);
-            Assert.Null(leader.Deploy.Pace);
+            await WatchAsync(run, "the pause", () => leader.Log.Deploy.IsPaused);
+            Assert.Null(leader.Log.Deploy.Pace);
             await WatchAsync(run, "the switch", () => run.Switches > switches);
             Assert.All(run.Nodes[..2], node => Assert.InRange(ReplicaOn(node).AppliedRing.States.LiveBytesOf("huge"), 100_000, 101_000));
             await Task.WhenAll(starting, paying);
@@ -238,22 +238,23 @@ public sealed class LiveCopyTests
         });
 
     /// <summary>Gives the new build its majority, and returns the last replica of the old one.</summary>
-    private static async Task<GroupCore> BeginAsync(DeployScript run, bool untilCopy = true)
+    private static async Task<RingCore> BeginAsync(DeployScript run, bool untilCopy = true)
     {
         await (untilCopy ? Task.CompletedTask : run.RollAsync<WideWallet>(run.Nodes[0]));
         await run.Nodes[1].StopAsync();
         await run.WaitAsync(0.2);
         await run.StartAsync<WideWallet>(run.Nodes[1]);
-        GroupCore leader = ReplicaOn(run.Nodes[2]);
-        await WatchAsync(run, "the copy", () => !untilCopy || leader.Deploy.Pace is not null);
+        RingCore leader = ReplicaOn(run.Nodes[2]);
+        await WatchAsync(run, "the copy", () => !untilCopy || leader.Log.Deploy.Pace is not null);
         return leader;
     }
 
-    private static Task ReachAsync(DeployScript run, GroupCore leader, Moment moment) => WatchAsync(run, $"{moment}", () => moment switch
+    private static Task ReachAsync(DeployScript run, RingCore leader, Moment moment) => WatchAsync(run, $"{moment}", () => moment switch
     {
-        Moment.CopyBegins => leader.Deploy.Pace is not null,
-        Moment.SetIsApplied => run.Nodes[..2].Select(ReplicaOn).All(one => one.Deploy.IsFollowingSets && one.Applied > one.Snapshot!.Slot),
-        Moment.Pause => leader.Deploy.IsPaused,
+        Moment.CopyBegins => leader.Log.Deploy.Pace is not null,
+        Moment.SetIsApplied =>
+            run.Nodes[..2].Select(ReplicaOn).All(one => one.Log.Deploy.IsFollowingSets && one.AppliedRing.Applied > one.Log.Replica.Snapshot!.Slot),
+        Moment.Pause => leader.Log.Deploy.IsPaused,
         Moment.Switch => run.Switches > 0,
     });
 
@@ -267,7 +268,7 @@ public sealed class LiveCopyTests
     }
 
     private static Task UntilSwitchedAsync(DeployScript run) =>
-        run.Cluster.UntilAsync("the new build", () => run.Nodes[..2].All(node => node.ReplicaOf(1)?.Deploy.IsWaiting == false));
+        run.Cluster.UntilAsync("the new build", () => run.Nodes[..2].All(node => node.ReplicaOf(1)?.Log.Deploy.IsWaiting == false));
 
     /// <summary>Each caller counts in its own keys, and checks every result.</summary>
     private sealed class Load

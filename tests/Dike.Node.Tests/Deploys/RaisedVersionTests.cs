@@ -30,7 +30,7 @@ public sealed class RaisedVersionTests
         await run.RollAsync<UnguardedWallet>(run.Nodes[0]);
         Assert.Equal(1012, await run.PayAsync(10));
         await run.RollAsync<UnguardedWallet>(run.Nodes[1]);
-        Assert.Equal((1024, 1), (await run.PayAsync(10), ReplicaOn(run.Leader).Version.Number));
+        Assert.Equal((1024, 1), (await run.PayAsync(10), ReplicaOn(run.Leader).AppliedRing.Version.Number));
 
         await run.RollAsync<Wallet>(run.Nodes[1], run.Nodes[0]);
         Assert.Equal(1035, await run.PayAsync(10));
@@ -65,13 +65,14 @@ public sealed class RaisedVersionTests
         await run.StartAsync(Unchecked, run.Nodes);
 
         // Killed before the snapshot that follows an activation.
-        for (int step = 0; step < 1_000_000 && run.Nodes[0].ReplicaOf(1)?.Version.Number != 2; step++)
+        for (int step = 0; step < 1_000_000 && run.Nodes[0].ReplicaOf(1)?.AppliedRing.Version.Number != 2; step++)
         {
             await run.WaitAsync(0.000_01);
         }
 
-        GroupCore replica = ReplicaOn(run.Nodes[0]);
-        Assert.Equal((2, 1), (replica.Version.Number, replica.Version.OldestBehind(replica.Snapshot?.Slot ?? Slot.None)));
+        RingCore replica = ReplicaOn(run.Nodes[0]);
+        Assert.Equal(
+            (2, 1), (replica.AppliedRing.Version.Number, replica.AppliedRing.Version.OldestBehind(replica.Log.Replica.Snapshot?.Slot ?? Slot.None)));
         await run.StartAsync<UnguardedWallet>(run.Nodes);
 
         Assert.Equal((hasOlderSnapshot ? 1013 : 1014, 0), (await run.PayAsync(10), run.Switches));
@@ -91,5 +92,6 @@ public sealed class RaisedVersionTests
     });
 
     private static Task UntilActiveAsync(DeployScript run) =>
-        run.Cluster.UntilAsync("version 2", () => run.Nodes.All(node => node.ReplicaOf(1) is { Version.Number: 2, Deploy.IsWaiting: false }));
+        run.Cluster.UntilAsync(
+            "version 2", () => run.Nodes.All(node => node.ReplicaOf(1) is { AppliedRing.Version.Number: 2, Log.Deploy.IsWaiting: false }));
 }

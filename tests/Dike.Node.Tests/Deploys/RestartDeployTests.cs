@@ -75,7 +75,7 @@ public sealed class RestartDeployTests
         (VirtualNode leader, VirtualNode[] followers) = (run.Leader, run.Followers);
         run.Cluster.Partition([leader]);
         Task<long> pending = run.PayAsync(10);
-        await run.Cluster.UntilAsync("the proposal", () => ReplicaOn(leader).Last > ReplicaOn(leader).Decided);
+        await run.Cluster.UntilAsync("the proposal", () => ReplicaOn(leader).Log.Replica.Last > ReplicaOn(leader).Log.Replica.Decided);
         await run.StopAllAsync();
         run.Cluster.Network.Heal();
 
@@ -112,8 +112,8 @@ public sealed class RestartDeployTests
     public Task RaisedVersion_ReplaysAfterAKill_WithoutASwitch() => RunAsync(3, async run =>
     {
         await run.StartAsync(RaisedWallets.Guarded, run.Nodes);
-        await run.Cluster.UntilAsync("version 2", () => run.Nodes.All(node => node.ReplicaOf(1)?.Version.Number == 2));
+        await run.Cluster.UntilAsync("version 2", () => run.Nodes.All(node => node.ReplicaOf(1)?.AppliedRing.Version.Number == 2));
         Assert.Equal((1013, 0), (await run.PayAsync(10), run.Switches));
-        Assert.Equal(2, ReplicaOn(run.Leader).Deploy.Latest!.Version);
+        Assert.Equal(2, ReplicaOn(run.Leader).Log.Deploy.Latest!.Version);
     });
 }

@@ -73,15 +73,15 @@ public sealed class RollingDeployTests
     public Task Canary_CompactsItsLog_WithTheLeadersSnapshot() => RunAsync(3, async run =>
     {
         await run.RollAsync<WideWallet>(run.Nodes[0]);
-        GroupCore canary = ReplicaOn(run.Nodes[0]);
-        long saved = canary.Snapshot!.Slot.Value;
+        RingCore canary = ReplicaOn(run.Nodes[0]);
+        long saved = canary.Log.Replica.Snapshot!.Slot.Value;
         for (int round = 0; round < 20; round++)
         {
             await Task.WhenAll(Enumerable.Range(0, 500).Select(_ => run.PayAsync(1, new string('k', 500))));
         }
 
-        await run.Cluster.UntilAsync("the compaction", () => canary.Snapshot.Slot.Value > saved);
-        Assert.Equal(DeployStage.Standby, canary.Deploy.Status!.Stage);
+        await run.Cluster.UntilAsync("the compaction", () => canary.Log.Replica.Snapshot.Slot.Value > saved);
+        Assert.Equal(DeployStage.Standby, canary.Log.Deploy.Status!.Stage);
         Assert.Equal([DeployState.Standby, DeployState.None, DeployState.None], run.Nodes.Select(node => node.Shard!.Health.Deploy));
     });
 

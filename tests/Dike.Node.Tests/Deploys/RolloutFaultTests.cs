@@ -55,7 +55,7 @@ public sealed class RolloutFaultTests
         await run.RollAsync(Unrelated, run.Nodes[0]);
         await run.Nodes[1].StopAsync();
         Task<int> crashing = run.In(First).DepositAsync(13);
-        for (int restarts = 0; run.Nodes[2].ReplicaOf(First)?.QuarantineReason is null; restarts++)
+        for (int restarts = 0; run.Nodes[2].ReplicaOf(First)?.Log.Loop.QuarantineReason is null; restarts++)
         {
             Assert.InRange(restarts, 0, 10);
             await run.WaitAsync(0.3);

@@ -285,8 +285,12 @@ public sealed class ErasureTests : IAsyncDisposable
         await Client.Guest("<ann>").EraseAsync();
         await Cluster.SnapshotAndRestoreAsync();
         Assert.True(KeepsNameAfterAnyCrash());
-        GroupCore replica = Cluster.Nodes[0].Node.Replicas.Single(one => one.Machine == nameof(Guest));
-        var order = new ClusterOrder(ClusterAction.Purge) { Node = "node-1", Barriers = [(replica.Description.Group.Value, replica.Applied.Value)] };
+        RingCore replica = Cluster.Nodes[0].Node.Replicas.Single(one => one.Machine == nameof(Guest));
+        var order = new ClusterOrder(ClusterAction.Purge)
+        {
+            Node = "node-1",
+            Barriers = [(replica.Description.Group.Value, replica.AppliedRing.Applied.Value)],
+        };
         var request = new ClusterRequest(order) { Timeout = TimeSpan.FromSeconds(5) };
 
         for (int polls = 0; !(await ToolChannel.Of(Client.Admin).CallAsync(request, default)).Value.IsEmpty; polls++)

@@ -11,8 +11,8 @@ public sealed class AdmissionOrderTests
     [Fact]
     public void CallWithManyFaults_HearsOfThemInTheOrderOfTheRules()
     {
-        GroupCore leader = _harness.ElectLeader().Core;
-        GroupCore follower = _harness.Nodes.First(node => !node.Core.IsLeader).Core;
+        RingCore leader = _harness.ElectLeader().Core;
+        RingCore follower = _harness.Nodes.First(node => !node.Core.IsLeader).Core;
         Call valid = _harness.NewCaller().Command(Ledger.Add, 1);
         Call late = valid with { TimeoutMs = 0 };
         Call wrong = late with { Machine = "Other" };
@@ -36,10 +36,11 @@ public sealed class AdmissionOrderTests
         Assert.Equal(15, Calls.Value(Submit(_harness.Leader!.Core, add, "space backup memory")));
     }
 
-    private static CallResult Submit(GroupCore core, Call call, string faults)
+    private static CallResult Submit(RingCore core, Call call, string faults)
     {
         var outputs = new GroupOutputs();
-        core.Submit(new CallTicket(outputs, 1), call, new Moment(core.LogTime, core.View.SteppedAtMs, 0), outputs, new FaultyNode(faults));
+        core.Submit(
+            new CallTicket(outputs, 1), call, new Moment(core.AppliedRing.LogTime, core.View.SteppedAtMs, 0), outputs, new FaultyNode(faults));
         return Assert.Single(outputs.Answers).Result;
     }
 

@@ -20,7 +20,7 @@ public sealed class CutOffLeaderTests
 
         foreach (HarnessNode peer in harness.Nodes.Except([old]))
         {
-            harness.Network.Tell(old.Core.Members.Here.Id, peer.Core.Members.Here.Id, isUp: false);
+            harness.Network.Tell(old.Core.Log.Members.Here.Id, peer.Core.Log.Members.Here.Id, isUp: false);
         }
 
         harness.RunUntil(() => command.IsAnswered && query.IsAnswered);

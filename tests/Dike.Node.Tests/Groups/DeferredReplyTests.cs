@@ -47,9 +47,9 @@ public sealed class DeferredReplyTests
     {
         Call dequeue = _consumer.Call("Dequeue");
         Attempt first = Wait(dequeue);
-        Dike.Paxos.Slot applied = _harness.Leader!.Core.Applied;
+        Dike.Paxos.Slot applied = _harness.Leader!.Core.AppliedRing.Applied;
         Attempt retry = Wait(dequeue with { Correlation = 2 });
-        Assert.Equal(applied, _harness.Leader.Core.Applied);
+        Assert.Equal(applied, _harness.Leader.Core.AppliedRing.Applied);
 
         _harness.CallLeader(_producer.Call("Enqueue", 42));
 

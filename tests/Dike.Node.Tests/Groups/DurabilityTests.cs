@@ -70,7 +70,7 @@ public sealed class DurabilityTests
         harness.Settle();
 
         Assert.False(attempt.IsAnswered);
-        Assert.Null(leader.Core.Peek("somekey"));
+        Assert.Null(leader.Core.AppliedRing.States.Find("somekey"));
         held[0].HoldsSync = false;
         harness.RunUntil(() => attempt.IsAnswered);
         Assert.Equal(CallStatus.Done, attempt.Result.Status);

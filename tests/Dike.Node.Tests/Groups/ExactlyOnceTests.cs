@@ -13,12 +13,12 @@ public sealed class ExactlyOnceTests
         Call add = harness.NewCaller().Command(Ledger.Add, 15);
         CallResult first = harness.CallLeader(add);
         harness.CallLeader(harness.NewCaller().Command(Ledger.Add, 1));
-        Dike.Paxos.Slot applied = harness.Leader!.Core.Applied;
+        Dike.Paxos.Slot applied = harness.Leader!.Core.AppliedRing.Applied;
 
         CallResult retry = harness.CallLeader(add with { Attempt = 2 });
 
         Assert.Equal((first.Status, first.Slot, 15L), (retry.Status, retry.Slot, Calls.Value(retry)));
-        Assert.Equal(applied, harness.Leader.Core.Applied);
+        Assert.Equal(applied, harness.Leader.Core.AppliedRing.Applied);
     }
 
     [Fact]

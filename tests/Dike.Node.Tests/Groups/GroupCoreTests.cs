@@ -27,7 +27,7 @@ public sealed class GroupCoreTests
         Assert.Equal("the divisor must not be 0", rejected.Message);
         Assert.Equal(8, Calls.Value(read));
         harness.HashOfAll();
-        Assert.All(harness.Nodes, node => Assert.Equal(8, ((Ledger)node.Core.Peek("somekey")!).Value));
+        Assert.All(harness.Nodes, node => Assert.Equal(8, ((Ledger)node.Core.AppliedRing.States.Find("somekey")!).Value));
     }
 
     [Fact]
@@ -209,7 +209,7 @@ public sealed class GroupCoreTests
     {
         var harness = new GroupHarness(1, options: new GroupOptions { MaxCommandBytes = 100 });
         HarnessNode leader = harness.ElectLeader();
-        Slot last = leader.Core.Applied;
+        Slot last = leader.Core.AppliedRing.Applied;
         Call good = harness.NewCaller().Command(Ledger.Add, 1);
 
         Assert.Contains("runs 'Ledger'", Mismatch(good with { Machine = "Other" }), StringComparison.Ordinal);
@@ -220,7 +220,7 @@ public sealed class GroupCoreTests
         Assert.NotEmpty(Mismatch(good with { Key = "" }));
         Assert.NotEmpty(Mismatch(good with { Key = new string('k', 513) }));
         Assert.Contains("1 or more", Mismatch(good with { CommandId = CommandId.None }), StringComparison.Ordinal);
-        Assert.Equal(last, leader.Core.Applied);
+        Assert.Equal(last, leader.Core.AppliedRing.Applied);
 
         string Mismatch(Call call)
         {
@@ -238,7 +238,7 @@ public sealed class GroupCoreTests
 
         Assert.Equal((CallStatus.ContractMismatch, Outcome.Refused), (result.Status, result.Outcome));
         harness.HashOfAll();
-        Assert.All(harness.Nodes, node => Assert.Null(node.Core.Peek("somekey")));
+        Assert.All(harness.Nodes, node => Assert.Null(node.Core.AppliedRing.States.Find("somekey")));
     }
 
     [Theory]
@@ -254,8 +254,8 @@ public sealed class GroupCoreTests
 
         Assert.Equal((status, Outcome.Refused, message), (result.Status.ToString(), result.Outcome, result.Message));
         harness.HashOfAll();
-        Assert.All(harness.Nodes, node => Assert.Equal([5L], ((Ledger)node.Core.Peek("somekey")!).Tokens));
-        Assert.All(harness.Nodes, node => Assert.Equal(0, ((Ledger)node.Core.Peek("somekey")!).Value));
+        Assert.All(harness.Nodes, node => Assert.Equal([5L], ((Ledger)node.Core.AppliedRing.States.Find("somekey")!).Tokens));
+        Assert.All(harness.Nodes, node => Assert.Equal(0, ((Ledger)node.Core.AppliedRing.States.Find("somekey")!).Value));
     }
 
     [Fact]

@@ -218,7 +218,7 @@ internal sealed class GroupHarness
 
     public HarnessNode ElectLeader()
     {
-        RunUntil(() => Leader is { } leader && Nodes.All(node => !node.IsUp || node.Core.LeaderNode == leader.Name));
+        RunUntil(() => Leader is { } leader && Nodes.All(node => !node.IsUp || node.Core.Log.Leadership.LeaderNode == leader.Name));
         return Leader!;
     }
 
@@ -255,8 +255,8 @@ internal sealed class GroupHarness
     {
         ulong id = ++_lastCheck;
         ElectLeader().RequestStateCheck(id);
-        RunUntil(() => Nodes.All(node => !node.IsUp || node.Core.FindStateCheck(id) is not null));
-        return Nodes.Where(node => node.IsUp).Select(node => node.Core.FindStateCheck(id)!.Value.StateHash).Distinct().Single();
+        RunUntil(() => Nodes.All(node => !node.IsUp || node.Core.AppliedRing.Checks.Find(id) is not null));
+        return Nodes.Where(node => node.IsUp).Select(node => node.Core.AppliedRing.Checks.Find(id)!.Value.StateHash).Distinct().Single();
     }
 
     private sealed class EmptyServices : IServiceProvider

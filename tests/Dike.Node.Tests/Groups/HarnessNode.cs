@@ -23,7 +23,7 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
     private readonly List<SnapshotRequest> _unsaved = [];
     private readonly List<SnapshotRequest> _unread = [];
     private readonly HashSet<ReplicaId> _seen = [];
-    private GroupCore? _core;
+    private RingCore? _core;
 
     public int Index { get; } = index;
 
@@ -35,7 +35,7 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
 
     public bool IsUp => _core is not null;
 
-    public GroupCore Core => _core ?? throw new InvalidOperationException($"{Name} is down");
+    public RingCore Core => _core ?? throw new InvalidOperationException($"{Name} is down");
 
     /// <summary>What the next start uses.</summary>
     public GroupOptions Options { get; set; } = options;
@@ -107,9 +107,10 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
         RecoveredState recovered = Recovered;
         RestoredState? state = SnapshotRecovery.Load(Snapshots, description.Group, recovered.Snapshot, Machine);
         Restored = state is null ? null : (state.Tables.Transactions.Prepared.Count, state.Tables.Transactions.Waiters.Count);
-        _core = new GroupCore(description, Machine, new Holder((ulong)Index + 100, Boot), recovered, Options, new GroupStart(IsUnclean, Mark) { Refutation = Refutation }, state);
+        _core = new LogCore(description, Machine, new Holder((ulong)Index + 100, Boot), recovered, Options,
+            new GroupStart(IsUnclean, Mark) { Refutation = Refutation }, state).Own;
         IsUnclean = true;
-        Act((core, now) => core.Start(now, _outputs));
+        Act((core, now) => core.Log.Start(now, _outputs));
     }
 
     /// <summary>The process is gone, and with it everything that was not synced.</summary>
@@ -124,27 +125,27 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
         _outputs.Clear();
     }
 
-    public void Receive(ReplicaId from, PeerMessage message) => Act((core, now) => core.Receive(from, message, now, _outputs));
+    public void Receive(ReplicaId from, PeerMessage message) => Act((core, now) => core.Log.Receive(from, message, now, _outputs));
 
-    public void Receive(ReplicaId from, GroupMessage message) => Act((core, now) => core.ReceiveGroup(from, message, now, _outputs));
+    public void Receive(ReplicaId from, GroupMessage message) => Act((core, now) => core.Log.ReceiveGroup(from, message, now, _outputs));
 
     public void PeerChanged(ReplicaId peer, bool isUp)
     {
         _ = isUp ? _seen.Add(peer) : _seen.Remove(peer);
-        Act((core, now) => core.PeerChanged(peer, isUp, isQuorumConnected: isUp, now, _outputs));
+        Act((core, now) => core.Log.PeerChanged(peer, isUp, isQuorumConnected: isUp, now, _outputs));
     }
 
     /// <summary>Whether this node believes that it has a link to another one.</summary>
     public bool Sees(ReplicaId peer) => _seen.Contains(peer);
 
-    public void Tick() => Act((core, now) => core.Tick(now, _outputs));
+    public void Tick() => Act((core, now) => core.Log.Tick(now, _outputs));
 
-    public void Abandon(object owner) => Act((core, _) => core.Abandon(owner));
+    public void Abandon(object owner) => Act((core, _) => core.Log.Abandon(owner));
 
-    public void RequestStateCheck(ulong checkId) => Act((core, _) => core.RequestStateCheck(checkId));
+    public void RequestStateCheck(ulong checkId) => Act((core, _) => core.Log.RequestStateCheck(checkId));
 
     public void HashReported(ReplicaId from, Checkpoint report, bool isQuestion = false) =>
-        Act((core, now) => core.ReceiveGroup(from, new HashReport(report, isQuestion), now, _outputs));
+        Act((core, now) => core.Log.ReceiveGroup(from, new HashReport(report, isQuestion), now, _outputs));
 
     public void MembersSupport(int highestMinVersion, int lowestVersion, bool areAllKnown = true) =>
         Act((core, _) => core.MembersSupport(new MemberVersions(highestMinVersion, lowestVersion, areAllKnown)));
@@ -152,17 +153,17 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
     public string? Skip(Slot slot)
     {
         string? refusal = null;
-        Act((core, now) => refusal = core.Obey(static (orders, at, outputs) => orders.Skip(at, outputs), slot, now, _outputs));
+        Act((core, now) => refusal = core.Log.Obey(static (orders, at, outputs) => orders.Skip(at, outputs), slot, now, _outputs));
         return refusal;
     }
 
     public void GiveUp(ReplicaId member) =>
-        Act((core, now) => core.Obey(static (orders, id, outputs) => orders.GiveUp(id, outputs), member, now, _outputs));
+        Act((core, now) => core.Log.Obey(static (orders, id, outputs) => orders.GiveUp(id, outputs), member, now, _outputs));
 
     public string? Retry(Slot slot)
     {
         string? refusal = null;
-        Act((core, now) => refusal = core.Obey(static (orders, at, outputs) => orders.Retry(at, outputs), slot, now, _outputs));
+        Act((core, now) => refusal = core.Log.Obey(static (orders, at, outputs) => orders.Retry(at, outputs), slot, now, _outputs));
         return refusal;
     }
 
@@ -222,14 +223,14 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
         }
 
         _waiting.RemoveAll(send => send.After <= number);
-        Act((core, now) => core.Synced(number, now, _outputs));
+        Act((core, now) => core.Log.Synced(number, now, _outputs));
         return true;
     }
 
     /// <summary>What a shard does after an exception.</summary>
     public void Halt()
     {
-        Core.Halt(_outputs);
+        Core.Log.Halt(_outputs);
         Assert.Empty(_outputs.Paxos.Writes);
         Assert.Empty(_outputs.Paxos.SendsNow);
         Assert.Empty(_outputs.Paxos.SendsAfterSync);
@@ -237,11 +238,11 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
         _outputs.Clear();
     }
 
-    private void Act(Action<GroupCore, Moment> input)
+    private void Act(Action<RingCore, Moment> input)
     {
-        GroupCore core = Core;
+        RingCore core = Core;
         input(core, harness.Now(this));
-        core.EndTurn(harness.Now(this), _outputs, runsTimers: HasSpace);
+        core.Log.EndTurn(harness.Now(this), _outputs, runsTimers: HasSpace);
         _unsynced.AddRange(_outputs.Paxos.Writes);
         _waiting.AddRange(_outputs.Paxos.SendsAfterSync);
         foreach (Send send in _outputs.Paxos.SendsNow)
@@ -294,7 +295,7 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
     {
         if (request.Run(description.Group, Snapshots) is { } answer)
         {
-            Act((core, now) => core.SnapshotAnswered(answer, now, _outputs));
+            Act((core, now) => core.Log.SnapshotAnswered(answer, now, _outputs));
         }
     }
 
@@ -302,13 +303,13 @@ internal sealed class HarnessNode(GroupHarness harness, GroupDescription descrip
     {
         Mark = mark;
         Marks.Add(mark);
-        if (DiesAt != Slot.None && mark.Contains(DiesAt) && Core.QuarantineReason is null)
+        if (DiesAt != Slot.None && mark.Contains(DiesAt) && Core.Log.Loop.QuarantineReason is null)
         {
             harness.Crash(this);
         }
         else if (mark != ApplyMark.None)
         {
-            Act((core, now) => core.MarkDurable(mark, now, _outputs));
+            Act((core, now) => core.Log.MarkDurable(mark, now, _outputs));
         }
     }
 }

@@ -53,7 +53,7 @@ public sealed class QueryTests
     public void Submit_QueryOnAnAbsentKey_SeesTheInitialStateAndStoresNothing()
     {
         Assert.Equal(0, Calls.Value(_harness.CallLeader(Calls.Query(Ledger.Read, "nobody"))));
-        Assert.All(_harness.Nodes, node => Assert.Null(node.Core.Peek("nobody")));
+        Assert.All(_harness.Nodes, node => Assert.Null(node.Core.AppliedRing.States.Find("nobody")));
     }
 
     [Fact]
@@ -139,7 +139,7 @@ public sealed class QueryTests
         Assert.Equal(CallStatus.NoQuorum, _harness.CallAt(follower, stale).Status);
 
         _harness.HealAll();
-        _harness.RunUntil(() => follower.Core.Applied == leader.Core.Applied);
+        _harness.RunUntil(() => follower.Core.AppliedRing.Applied == leader.Core.AppliedRing.Applied);
         Assert.Equal(10, Calls.Value(_harness.CallAt(follower, stale)));
     }
 

@@ -46,7 +46,7 @@ public sealed class RecoveryTests
         {
             harness.Crash(node);
             harness.Start(node);
-            harness.RunUntil(() => node.Core.Applied.Value >= first.Keys.Max());
+            harness.RunUntil(() => node.Core.AppliedRing.Applied.Value >= first.Keys.Max());
         }
 
         Assert.Equal(3 * first.Count, harness.StateChecks.Count(check => first.GetValueOrDefault(check.Slot) == check.StateHash));
@@ -64,9 +64,9 @@ public sealed class RecoveryTests
 
         harness.Settle();
 
-        Assert.Null(node.Core.FindStateCheck(1));
-        Assert.NotNull(node.Core.FindStateCheck(2));
-        Assert.NotNull(node.Core.FindStateCheck(StateChecks.Capacity + 1));
+        Assert.Null(node.Core.AppliedRing.Checks.Find(1));
+        Assert.NotNull(node.Core.AppliedRing.Checks.Find(2));
+        Assert.NotNull(node.Core.AppliedRing.Checks.Find(StateChecks.Capacity + 1));
     }
 
     [Fact]

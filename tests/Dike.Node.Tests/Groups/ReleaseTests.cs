@@ -89,10 +89,10 @@ public sealed class ReleaseTests
     {
         GroupHarness held = QueueCaller.Harness(1, new GroupOptions { ClusterLevel = () => FeatureLevels.Background });
         held.CallLeader(_calls[0]);
-        long last = held.Leader!.Core.Last.Value;
+        long last = held.Leader!.Core.Log.Replica.Last.Value;
 
         Assert.Equal(CallStatus.ContractMismatch, held.CallLeader(ReleaseCall(1, [])).Status);
-        Assert.Equal(last, held.Leader.Core.Last.Value);
+        Assert.Equal(last, held.Leader.Core.Log.Replica.Last.Value);
     }
 
     [Fact]
@@ -157,7 +157,7 @@ public sealed class ReleaseTests
         Assert.Null(_harness.Leader!.TakeSnapshot());
         _harness.Settle();
         HarnessNode leader = _harness.Leader;
-        Assert.Equal(leader.Core.Applied, leader.Core.Snapshot!.Slot);
+        Assert.Equal(leader.Core.AppliedRing.Applied, leader.Core.Log.Replica.Snapshot!.Slot);
         _harness.Crash(leader);
         _harness.Start(leader);
         _harness.ElectLeader();

@@ -143,7 +143,8 @@ public sealed class CrashAtSendTests
 
             Start(cluster, []);
             cluster.RunUntil(
-                () => Enumerable.Range(0, _disks.Length).Select(node => cluster.Find(node, Group)).DistinctBy(replica => (replica?.Applied, replica?.View.Chain)).Count() == 1,
+                () => Enumerable.Range(0, _disks.Length).Select(node => cluster.Find(node, Group))
+                    .DistinctBy(replica => (replica?.AppliedRing.Applied, replica?.View.Chain)).Count() == 1,
                 $"killed behind frame {lastSend}: equal replicas");
         }
 

@@ -97,7 +97,7 @@ public sealed class DurabilityStormTests
 
     /// <summary>Whether the other two are a quorum without it, in the directory as well.</summary>
     private bool MayLose(int node) => Enumerable.Range(0, 3).All(other => other == node
-        || new[] { GroupId.Directory, Group }.All(group => _cluster.Find(other, group)?.Members.Role == ReplicaRole.Voter));
+        || new[] { GroupId.Directory, Group }.All(group => _cluster.Find(other, group)?.Log.Members.Role == ReplicaRole.Voter));
 
     private void Crash(int node)
     {
@@ -109,7 +109,9 @@ public sealed class DurabilityStormTests
     /// <summary>Beyond a minority that may have forgotten something, what was answered is certain no more.</summary>
     private void NoteDoubt()
     {
-        int doubtful = Enumerable.Range(0, 3).Count(node => _wasKilled[node] && (!IsUp(node) || _cluster.Find(node, Group) is not { Members.Role: ReplicaRole.Voter } replica || replica.Checkpoint(0).State.IsInDoubt));
+        int doubtful = Enumerable.Range(0, 3).Count(node => _wasKilled[node] && (!IsUp(node)
+            || _cluster.Find(node, Group) is not { Log.Members.Role: ReplicaRole.Voter } replica
+            || replica.Log.Replica.Checkpoint(0).State.IsInDoubt));
         _certain = doubtful > 1 ? 0 : _certain;
     }
 
@@ -131,12 +133,14 @@ public sealed class DurabilityStormTests
         long[] tokens = Calls.Values(read!);
         Assert.Equal(tokens.Distinct().Order(), tokens);
         Assert.Empty(_answered.TakeLast(_certain).Except(tokens));
-        _cluster.RunUntil(() => Enumerable.Range(0, 3).All(node => _cluster.Find(node, Group)?.Members.Role == ReplicaRole.Voter), "all nodes as members");
-        _cluster.RunUntil(() => Enumerable.Range(0, 3).Select(node => _cluster.Find(node, Group)!).DistinctBy(replica => (replica.Applied, replica.View.Chain)).Count() == 1, "the same outcomes everywhere");
+        _cluster.RunUntil(
+            () => Enumerable.Range(0, 3).All(node => _cluster.Find(node, Group)?.Log.Members.Role == ReplicaRole.Voter), "all nodes as members");
+        _cluster.RunUntil(() => Enumerable.Range(0, 3).Select(node => _cluster.Find(node, Group)!)
+            .DistinctBy(replica => (replica.AppliedRing.Applied, replica.View.Chain)).Count() == 1, "the same outcomes everywhere");
         for (int node = 0; node < 3; node++)
         {
             Assert.Null(_cluster.HaltedBy(node, Group));
-            Assert.Null(_cluster.Find(node, Group)!.QuarantineReason);
+            Assert.Null(_cluster.Find(node, Group)!.Log.Loop.QuarantineReason);
         }
     }
 }

@@ -46,7 +46,7 @@ public sealed class DurabilityTests
         }
 
         Assert.Equal(Enumerable.Range(1, 120).Select(token => (long)token), _group.Tokens());
-        Assert.Equal(1u, _cluster.Find(0, Group)!.Members.Configuration.Value);
+        Assert.Equal(1u, _cluster.Find(0, Group)!.Log.Members.Configuration.Value);
     }
 
     /// <summary>What the last run died of may come now: only what is on the disk can be found out and put in quarantine.</summary>
@@ -63,7 +63,7 @@ public sealed class DurabilityTests
 
         _cluster.Start(killed);
         _cluster.RunUntil(() => IsCurrent(killed), "what it had missed");
-        Slot applied = _cluster.Find(killed, Group)!.Applied;
+        Slot applied = _cluster.Find(killed, Group)!.AppliedRing.Applied;
         _cluster.Crash(killed);
 
         List<LogWrite> disk = [];
@@ -93,7 +93,8 @@ public sealed class DurabilityTests
         _cluster.Start(leader);
         _group.Append(1001, 1);
 
-        _cluster.RunUntil(() => Enumerable.Range(0, 3).All(node => _cluster.Find(node, Group)!.Members.Configuration.Value == 2 && IsCurrent(node)), "the next configuration on all nodes");
+        _cluster.RunUntil(() => Enumerable.Range(0, 3)
+            .All(node => _cluster.Find(node, Group)!.Log.Members.Configuration.Value == 2 && IsCurrent(node)), "the next configuration on all nodes");
         long[] left = _group.Tokens();
         Assert.Equal(1001, left[^1]);
         Assert.Equal(Enumerable.Range(1, left.Length - 1).Select(token => (long)token), left[..^1]);
@@ -133,7 +134,7 @@ public sealed class DurabilityTests
         _cluster.Start(1);
 
         Assert.Equal(Enumerable.Range(1, 30).Select(token => (long)token), _group.Tokens());
-        Assert.Equal(1u, _cluster.Find(0, Group)!.Members.Configuration.Value);
+        Assert.Equal(1u, _cluster.Find(0, Group)!.Log.Members.Configuration.Value);
     }
 
     /// <summary>The setting was changed while the nodes were down: what the journal holds was written under the old one.</summary>
@@ -196,5 +197,7 @@ public sealed class DurabilityTests
     }
 
     private bool IsCurrent(int node) =>
-        _cluster.FindLeader(Group) is >= 0 and int leader && _cluster.Find(node, Group) is { } replica && replica.Applied == _cluster.Find(leader, Group)!.Applied && replica.Decided == replica.Applied;
+        _cluster.FindLeader(Group) is >= 0 and int leader && _cluster.Find(node, Group) is { } replica
+            && replica.AppliedRing.Applied == _cluster.Find(leader, Group)!.AppliedRing.Applied
+            && replica.Log.Replica.Decided == replica.AppliedRing.Applied;
 }

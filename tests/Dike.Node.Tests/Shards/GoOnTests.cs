@@ -36,7 +36,8 @@ public sealed class GoOnTests
 
         Assert.Equal([.. Enumerable.Range(1, 30).Select(token => (long)token), 1001], _group.Tokens());
         _cluster.RunUntil(
-            () => _cluster.Find(lost, Group) is { } replica && replica.Members.Role == ReplicaRole.Voter && replica.Members.Here.Incarnation == Successor && replica.Applied == replica.Decided,
+            () => _cluster.Find(lost, Group) is { } replica && replica.Log.Members.Role == ReplicaRole.Voter
+                && replica.Log.Members.Here.Incarnation == Successor && replica.AppliedRing.Applied == replica.Log.Replica.Decided,
             "the successor among the members");
     }
 
@@ -69,7 +70,8 @@ public sealed class GoOnTests
 
         // The one that was missing had no more than what was kept: it is a member as before.
         _cluster.Start(lost);
-        _cluster.RunUntil(() => _cluster.Find(lost, Group) is { } replica && replica.Applied == _cluster.Find(_cluster.LeaderOf(Group), Group)!.Applied, "the missing one to catch up");
+        _cluster.RunUntil(() => _cluster.Find(lost, Group) is { } replica
+            && replica.AppliedRing.Applied == _cluster.Find(_cluster.LeaderOf(Group), Group)!.AppliedRing.Applied, "the missing one to catch up");
         Assert.Null(_cluster.HaltedBy(lost, Group));
     }
 
@@ -87,7 +89,7 @@ public sealed class GoOnTests
         _cluster.Start(0);
         _cluster.Start(1);
         _cluster.Run(2 * ShardCluster.TicksPerSecond);
-        Assert.Equal(CallStatus.Done, Order(0, SlotAction.GoOn, _cluster.Find(0, Group)!.SeeStandstill().Last.Value).Status);
+        Assert.Equal(CallStatus.Done, Order(0, SlotAction.GoOn, _cluster.Find(0, Group)!.Log.Orders.SeeStandstill().Last.Value).Status);
         _group.Append(1001, 40);
         long[] kept = _group.Tokens();
         Assert.True(kept.Length < 70, $"{kept.Length} tokens: nothing was lost");

@@ -23,7 +23,7 @@ public sealed class GroupOpenerTests
         GroupHost host = opener.OpenInvited(GroupId.Directory, invite, null, journal)!;
 
         RecoveredState replayed = LogReplay.Replay(RecoveredState.Empty, journal.Select(record => record.Write));
-        Assert.Equal((invite.Configuration, ReplicaRole.Learner), (host.Core.Members.Configuration, host.Core.Members.Role));
+        Assert.Equal((invite.Configuration, ReplicaRole.Learner), (host.Core.Log.Members.Configuration, host.Core.Log.Members.Role));
         Assert.Equal((invite.Configuration, false, Ballot.None), (replayed.Configuration, replayed.IsVoter, replayed.Promised));
     }
 }

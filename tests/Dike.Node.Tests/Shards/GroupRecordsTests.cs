@@ -41,7 +41,8 @@ public sealed class GroupRecordsTests
     private static GroupRecords Buffered(RecoveredState recovered)
     {
         var description = new GroupDescription(new GroupId(1), "r", 0, [new GroupMember(new ReplicaId(1), 1, "a", 11)], new ReplicaId(1));
-        return new GroupRecords(new GroupCore(description, new MachineType<Ledger>(), new Holder(11, 1), recovered, new GroupOptions()), Durability.Buffered, recovered);
+        var log = new LogCore(description, new MachineType<Ledger>(), new Holder(11, 1), recovered, new GroupOptions());
+        return new GroupRecords(log.Own, Durability.Buffered, recovered);
     }
 
     private bool SaysDoubt() => Assert.IsType<CheckpointWrite>(_journal[^1].Write).State.IsInDoubt;

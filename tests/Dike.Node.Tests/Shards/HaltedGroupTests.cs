@@ -25,7 +25,7 @@ public sealed class HaltedGroupTests
             cluster.CallAt(0, caller.Command(Ledger.Add, 1) with { Group = Group.Value });
         }
 
-        Assert.Equal(isReleased, cluster.Find(0, Group)!.BatchAt(new Slot(2))!.Released is not null);
+        Assert.Equal(isReleased, cluster.Find(0, Group)!.Log.Replica.BatchAt(new Slot(2))!.Released is not null);
         cluster.Post(0, new GroupOrder(Group, (_, _, _) => throw new GroupHaltedException(new Slot(5), "for a test")));
         cluster.Run(1);
         asked.Enqueue(Group);
@@ -65,8 +65,8 @@ public sealed class HaltedGroupTests
         ShardCluster cluster = Make(asked);
         cluster.Post(0, new GroupOrder(Group, (core, now, outputs) =>
         {
-            core.RequestStateCheck(7);
-            core.EndTurn(now, outputs, runsTimers: false);
+            core.Log.RequestStateCheck(7);
+            core.Log.EndTurn(now, outputs, runsTimers: false);
             Assert.NotEmpty(outputs.Paxos.Writes);
             throw new GroupHaltedException(new Slot(5), "for a test");
         }));

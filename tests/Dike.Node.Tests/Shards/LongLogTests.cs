@@ -49,19 +49,20 @@ public sealed class LongLogTests
         Work(120, cluster);
         cluster.AskForCheckpoint(0, Group);
         cluster.Run(ShardCluster.TicksPerSecond);
-        Assert.Null(cluster.Find(0, Group)!.Snapshot);
+        Assert.Null(cluster.Find(0, Group)!.Log.Replica.Snapshot);
 
         cluster.CreateRing("many", 200, 1);
         cluster.AskForCheckpoint(0, Group);
         cluster.Run(ShardCluster.TicksPerSecond);
-        SnapshotInfo snapshot = cluster.Find(0, Group)!.Snapshot!;
+        SnapshotInfo snapshot = cluster.Find(0, Group)!.Log.Replica.Snapshot!;
 
         // The log takes more than its share again, but a snapshot would take more than the log.
         Work(42, cluster);
-        Assert.InRange(cluster.Find(0, Group)!.Checkpoint(long.MaxValue).State.Log.Sum(batch => batch.Payload.Length), (4 << 10) + 1, snapshot.Bytes);
+        Assert.InRange(cluster.Find(0, Group)!.Log.Replica.Checkpoint(long.MaxValue).State.Log.Sum(batch => batch.Payload.Length), (4 << 10) + 1,
+            snapshot.Bytes);
         cluster.AskForCheckpoint(0, Group);
         cluster.Run(ShardCluster.TicksPerSecond);
-        Assert.Equal(snapshot, cluster.Find(0, Group)!.Snapshot);
+        Assert.Equal(snapshot, cluster.Find(0, Group)!.Log.Replica.Snapshot);
     }
 
     /// <summary>The journal waits for nobody: it has not got these logs, or needs no checkpoints.</summary>
@@ -85,10 +86,10 @@ public sealed class LongLogTests
         _cluster.RunUntil(() => Snapshots.All(snapshot => snapshot is not null), "the snapshots");
         _cluster.Run(3 * ShardCluster.TicksPerSecond);
         Assert.Single(Snapshots.Select(snapshot => $"{snapshot}").Distinct());
-        Assert.All(Enumerable.Range(0, 3), node => Assert.Null(_cluster.Find(node, new GroupId(2))!.Snapshot));
+        Assert.All(Enumerable.Range(0, 3), node => Assert.Null(_cluster.Find(node, new GroupId(2))!.Log.Replica.Snapshot));
     }
 
-    private IEnumerable<SnapshotInfo?> Snapshots => Enumerable.Range(0, 3).Select(node => _cluster.Find(node, Group)!.Snapshot);
+    private IEnumerable<SnapshotInfo?> Snapshots => Enumerable.Range(0, 3).Select(node => _cluster.Find(node, Group)!.Log.Replica.Snapshot);
 
     private void Work(int commands, ShardCluster? cluster = null, int group = 1)
     {

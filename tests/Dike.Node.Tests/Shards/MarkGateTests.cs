@@ -117,7 +117,7 @@ public sealed class MarkGateTests
     private static GroupHost Host(int group)
     {
         var description = new GroupDescription(new GroupId(group), "r", 0, [new GroupMember(new ReplicaId(1), 1, "a", 11)], new ReplicaId(1));
-        var core = new GroupCore(description, new MachineType<Ledger>(), new Holder(11, 1), RecoveredState.Empty, new GroupOptions());
+        RingCore core = new LogCore(description, new MachineType<Ledger>(), new Holder(11, 1), RecoveredState.Empty, new GroupOptions()).Own;
         return new GroupHost(core, new GroupRecords(core, Durability.Synced, RecoveredState.Empty), _ => 0, static (_, _) => { });
     }
 

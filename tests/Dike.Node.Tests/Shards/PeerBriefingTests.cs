@@ -62,7 +62,7 @@ public sealed class PeerBriefingTests
         _briefing.Tell(_host, PlaceOfB, Now);
 
         Assert.Contains("b (not reachable)", Members(_host), StringComparison.Ordinal);
-        Assert.True(_host.Core.Members.Keeper.IsBusy);
+        Assert.True(_host.Core.Log.Members.Keeper.IsBusy);
     }
 
     [Fact]
@@ -121,9 +121,9 @@ public sealed class PeerBriefingTests
             new(new ReplicaId(3), 1, "d", 33),
         ];
         var description = new GroupDescription(new GroupId(group), "r", 0, [.. members], new ReplicaId(1));
-        var core = new GroupCore(description, new MachineType<Ledger>(), new Holder(11, 1), RecoveredState.Empty, new GroupOptions());
+        RingCore core = new LogCore(description, new MachineType<Ledger>(), new Holder(11, 1), RecoveredState.Empty, new GroupOptions()).Own;
         var host = new GroupHost(core, new GroupRecords(core, Durability.Synced, RecoveredState.Empty), Cluster.IndexOf, (_, error) => Assert.Fail($"halted: {error}"));
-        host.Step(static (started, _, moment, outputs) => started.Start(moment, outputs), 0, Now);
+        host.Step(static (started, _, moment, outputs) => started.Log.Start(moment, outputs), 0, Now);
         return host;
     }
 

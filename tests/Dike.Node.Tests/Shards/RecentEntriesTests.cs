@@ -46,13 +46,13 @@ public sealed class RecentEntriesTests
         _cluster.Run(2);
     }
 
-    private GroupCore Leader => _cluster.Find(_leader, Group)!;
+    private RingCore Leader => _cluster.Find(_leader, Group)!;
 
     [Fact]
     public void Tick_TheLogIsLong_OnlyItsEndStaysInMemory()
     {
-        Assert.InRange(Leader.Log.BytesInMemory, RecentBytes, RecentBytes + 200);
-        Assert.Contains("Add", Leader.See(new Slot(5)).Holds, StringComparison.Ordinal);
+        Assert.InRange(Leader.Log.Stored.BytesInMemory, RecentBytes, RecentBytes + 200);
+        Assert.Contains("Add", Leader.Log.Orders.See(new Slot(5)).Holds, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -61,7 +61,7 @@ public sealed class RecentEntriesTests
         CatchUp();
 
         Assert.True(_reads > 5, $"{_reads} reads");
-        Assert.Null(Leader.Snapshot);
+        Assert.Null(Leader.Log.Replica.Snapshot);
     }
 
     [Fact]
@@ -103,11 +103,11 @@ public sealed class RecentEntriesTests
     public void Start_TheStoreFailsOrGivesOtherBytes_ASnapshotIsSentInstead(bool fails)
     {
         _spoil = batch => fails ? throw new IOException("bad sector") : batch.First.Value == 20 ? batch with { Payload = new byte[batch.Payload.Length] } : batch;
-        Assert.Contains("cannot be read", Leader.See(new Slot(20)).Obstacle, StringComparison.Ordinal);
+        Assert.Contains("cannot be read", Leader.Log.Orders.See(new Slot(20)).Obstacle, StringComparison.Ordinal);
 
         CatchUp();
 
-        Assert.NotNull(_cluster.Find(_laggard, Group)!.Snapshot);
+        Assert.NotNull(_cluster.Find(_laggard, Group)!.Log.Replica.Snapshot);
     }
 
     private void CatchUp()
@@ -118,7 +118,7 @@ public sealed class RecentEntriesTests
 
     private void AwaitSameState()
     {
-        _cluster.RunUntil(() => _cluster.Find(_laggard, Group)?.Applied == Leader.Applied, "the follower");
+        _cluster.RunUntil(() => _cluster.Find(_laggard, Group)?.AppliedRing.Applied == Leader.AppliedRing.Applied, "the follower");
         Assert.Equal(Leader.View.Chain, _cluster.Find(_laggard, Group)!.View.Chain);
         Assert.All(Enumerable.Range(0, 3), node => Assert.Null(_cluster.HaltedBy(node, Group)));
     }

@@ -108,13 +108,14 @@ internal sealed class ShardCluster
     }
 
     /// <summary>The node whose replica leads a group and can reach a quorum, or -1.</summary>
-    public int FindLeader(GroupId group) => Array.FindIndex(_shards, shard => shard?.Groups.Find(group.Value) is { Core: { IsLeader: true, LeaderNode: not null } });
+    public int FindLeader(GroupId group) =>
+        Array.FindIndex(_shards, shard => shard?.Groups.Find(group.Value) is { Core: { IsLeader: true, Log.Leadership.LeaderNode: not null } });
 
     /// <summary>Whether the process of a node runs.</summary>
     public bool IsUp(int node) => _shards[node] is not null;
 
     /// <summary>The replica of a group on a node, or null.</summary>
-    public GroupCore? Find(int node, GroupId group) => _shards[node]?.Groups.Find(group.Value)?.Core;
+    public RingCore? Find(int node, GroupId group) => _shards[node]?.Groups.Find(group.Value)?.Core;
 
     /// <summary>What halted a group on a node, or null.</summary>
     public Exception? HaltedBy(int node, GroupId group) => _shards[node]?.Groups.Find(group.Value)?.HaltedBy;
@@ -134,9 +135,10 @@ internal sealed class ShardCluster
     public void ChangeMembers(GroupId group, params int[] nodes)
     {
         ImmutableArray<MemberPlace> wanted = [.. nodes.Select(node => new MemberPlace(Nodes[node], _incarnations[node]))];
-        Order(group, (core, _, _) => core.Members.Keeper.Want(wanted));
+        Order(group, (core, _, _) => core.Log.Members.Keeper.Want(wanted));
         RunUntil(
-            () => Enumerable.Range(0, Nodes.Count).All(node => nodes.Contains(node) == (Find(node, group)?.Members.Role == ReplicaRole.Voter)) && FindLeader(group) >= 0,
+            () => Enumerable.Range(0, Nodes.Count).All(node => nodes.Contains(node) == (Find(node, group)?.Log.Members.Role == ReplicaRole.Voter))
+                && FindLeader(group) >= 0,
             $"a group of {string.Join(", ", nodes)}");
     }
 
@@ -144,7 +146,7 @@ internal sealed class ShardCluster
     public void Post(int node, ShardInput input) => _inboxes[node].Add(input);
 
     /// <summary>Gives an order to the leader of a group.</summary>
-    public void Order(GroupId group, Action<GroupCore, Moment, GroupOutputs> order) => Post(LeaderOf(group), new GroupOrder(group, order));
+    public void Order(GroupId group, Action<RingCore, Moment, GroupOutputs> order) => Post(LeaderOf(group), new GroupOrder(group, order));
 
     /// <summary>Sends a call to a node and lets time pass until it is answered.</summary>
     public CallResult CallAt(int node, Call call)

@@ -58,6 +58,6 @@ public sealed class ShardLogTimeTests
     private long Write(int leader)
     {
         Assert.Equal(CallStatus.Done, _cluster.CallAt(leader, _caller.Command(Ledger.Add, 1)).Status);
-        return _cluster.Find(leader, Ring)!.LogTime;
+        return _cluster.Find(leader, Ring)!.AppliedRing.LogTime;
     }
 }

@@ -43,8 +43,8 @@ public sealed class ShardMarksTests
         _disks[killed].IsUnclean = true;
         _disks[killed].Held = First;
         _cluster.Start(killed);
-        _cluster.RunUntil(() => _cluster.Find(killed, Second) is { Snapshot.Slot.Value: > 16 }, "the snapshot of the second group");
-        Assert.Equal((Slot.None, Slot.None), (_cluster.Find(killed, First)!.Applied, _cluster.Find(killed, Third)!.Applied));
+        _cluster.RunUntil(() => _cluster.Find(killed, Second) is { Log.Replica.Snapshot.Slot.Value: > 16 }, "the snapshot of the second group");
+        Assert.Equal((Slot.None, Slot.None), (_cluster.Find(killed, First)!.AppliedRing.Applied, _cluster.Find(killed, Third)!.AppliedRing.Applied));
 
         _disks[killed].Release();
 
@@ -63,7 +63,7 @@ public sealed class ShardMarksTests
             _cluster.CallAt(_cluster.LeaderOf(First), caller.Command(Ledger.Add, 1) with { Group = First.Value });
         }
 
-        _cluster.RunUntil(() => _cluster.Find(0, First) is { Snapshot.Slot.Value: > 16 }, "the second snapshot");
+        _cluster.RunUntil(() => _cluster.Find(0, First) is { Log.Replica.Snapshot.Slot.Value: > 16 }, "the second snapshot");
         _cluster.Crash(0);
         var writes = new List<LogWrite>();
         _cluster.Wipe(0, 99).Store.Recover(record => writes.AddRange(record.Group == First ? [record.Write] : []));
@@ -74,5 +74,6 @@ public sealed class ShardMarksTests
     }
 
     private bool IsCurrent(int node, GroupId group) =>
-        _cluster.Find(node, group) is { } replica && replica.Applied == replica.Decided && replica.Decided == _cluster.Find(_cluster.LeaderOf(group), group)!.Decided;
+        _cluster.Find(node, group) is { } replica && replica.AppliedRing.Applied == replica.Log.Replica.Decided
+            && replica.Log.Replica.Decided == _cluster.Find(_cluster.LeaderOf(group), group)!.Log.Replica.Decided;
 }

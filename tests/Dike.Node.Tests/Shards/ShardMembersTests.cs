@@ -25,7 +25,8 @@ public sealed class ShardMembersTests
         ShardCluster cluster = Make(3, replicas: 3);
         string? obstacle = "not asked";
 
-        cluster.Order(Ring, (core, moment, outputs) => obstacle = core.LeaderNode == cluster.Nodes[node] ? null : core.Transfer(cluster.Nodes[node], moment, outputs));
+        cluster.Order(Ring, (core, moment, outputs) =>
+            obstacle = core.Log.Leadership.LeaderNode == cluster.Nodes[node] ? null : core.Transfer(cluster.Nodes[node], moment, outputs));
         cluster.Run(2);
 
         Assert.Null(obstacle);
@@ -94,12 +95,12 @@ public sealed class ShardMembersTests
         {
             cluster.ChangeMembers(Ring, wanted);
 
-            Assert.Equal(++configuration, cluster.Find(cluster.LeaderOf(Ring), Ring)!.Members.Configuration.Value);
+            Assert.Equal(++configuration, cluster.Find(cluster.LeaderOf(Ring), Ring)!.Log.Members.Configuration.Value);
             Add(cluster);
             Assert.Contains(cluster.LeaderOf(Ring), wanted);
             foreach (int node in Enumerable.Range(0, 5))
             {
-                Assert.Equal(wanted.Contains(node), cluster.Find(node, Ring)?.Members.Role == ReplicaRole.Voter);
+                Assert.Equal(wanted.Contains(node), cluster.Find(node, Ring)?.Log.Members.Role == ReplicaRole.Voter);
             }
         }
 
@@ -143,7 +144,7 @@ public sealed class ShardMembersTests
         }
 
         Add(cluster);
-        Assert.All([0, 1, 2], node => Assert.Equal(ReplicaRole.Voter, cluster.Find(node, Ring)!.Members.Role));
+        Assert.All([0, 1, 2], node => Assert.Equal(ReplicaRole.Voter, cluster.Find(node, Ring)!.Log.Members.Role));
     }
 
     /// <summary>
@@ -162,7 +163,7 @@ public sealed class ShardMembersTests
         }
 
         cluster.Start(1);
-        cluster.RunUntil(() => cluster.Find(1, Ring)!.Members.Role == ReplicaRole.Retired, "the news that node 1 has left");
+        cluster.RunUntil(() => cluster.Find(1, Ring)!.Log.Members.Role == ReplicaRole.Retired, "the news that node 1 has left");
 
         cluster.Settle();
         cluster.ChangeMembers(Ring, [0, 1, 2]);
@@ -195,7 +196,8 @@ public sealed class ShardMembersTests
 
         cluster.Settle();
         cluster.Start(founders[2]);
-        cluster.RunUntil(() => cluster.Find(founders[2], Ring)!.Members.Role == ReplicaRole.Retired, $"the news that node {founders[2]} has left");
+        cluster.RunUntil(
+            () => cluster.Find(founders[2], Ring)!.Log.Members.Role == ReplicaRole.Retired, $"the news that node {founders[2]} has left");
 
         cluster.Settle();
         Add(cluster);
@@ -216,10 +218,10 @@ public sealed class ShardMembersTests
 
         foreach (GroupId group in new[] { GroupId.Directory, Ring })
         {
-            Member here = cluster.Find(2, group)!.Members.Here;
+            Member here = cluster.Find(2, group)!.Log.Members.Here;
             Assert.Equal(99UL, here.Incarnation);
             Assert.True(here.Id.Value > 3, $"replica {here.Id}");
-            Assert.DoesNotContain(new ReplicaId(3), cluster.Find(cluster.LeaderOf(group), group)!.Members.Current.Select(member => member.Id));
+            Assert.DoesNotContain(new ReplicaId(3), cluster.Find(cluster.LeaderOf(group), group)!.Log.Members.Current.Select(member => member.Id));
         }
 
         // Every node hears from the directory's log who is named now, the newcomer itself among them.
@@ -253,10 +255,11 @@ public sealed class ShardMembersTests
 
         cluster.Crash(inviter);
         cluster.Loses = static (_, _) => false;
-        Assert.All(Enumerable.Range(0, 4).Where(node => node != inviter), node => Assert.Equal(ConfigurationId.First, cluster.Find(node, group)!.Members.Configuration));
+        Assert.All(Enumerable.Range(0, 4).Where(node => node != inviter), node =>
+            Assert.Equal(ConfigurationId.First, cluster.Find(node, group)!.Log.Members.Configuration));
         cluster.RunUntil(() => IsVoter(cluster, 4, group), "the admission by the next leader");
 
-        Assert.DoesNotContain(cluster.Find(cluster.LeaderOf(group), group)!.Members.Current, member => member.Id == new ReplicaId(5));
+        Assert.DoesNotContain(cluster.Find(cluster.LeaderOf(group), group)!.Log.Members.Current, member => member.Id == new ReplicaId(5));
         Add(cluster);
     }
 
@@ -293,14 +296,14 @@ public sealed class ShardMembersTests
         cluster.Wipe(2, incarnation: 99);
         cluster.Start(2);
         cluster.RunUntil(() => IsVoter(cluster, 2, GroupId.Directory) && IsVoter(cluster, 2, Ring), "the admission to both groups");
-        ReplicaId admitted = cluster.Find(2, Ring)!.Members.Here.Id;
+        ReplicaId admitted = cluster.Find(2, Ring)!.Log.Members.Here.Id;
 
         cluster.Crash(2);
         cluster.Crash(1);
         cluster.Start(2);
 
         Add(cluster);
-        Assert.Equal(admitted, cluster.Find(2, Ring)!.Members.Here.Id);
+        Assert.Equal(admitted, cluster.Find(2, Ring)!.Log.Members.Here.Id);
     }
 
     /// <summary>Before anybody admits it, a node that lost its directory is worth nothing: with it alone, no quorum may come about.</summary>
@@ -357,7 +360,7 @@ public sealed class ShardMembersTests
         return cluster;
     }
 
-    private static bool IsVoter(ShardCluster cluster, int node, GroupId group) => cluster.Find(node, group)?.Members.Role == ReplicaRole.Voter;
+    private static bool IsVoter(ShardCluster cluster, int node, GroupId group) => cluster.Find(node, group)?.Log.Members.Role == ReplicaRole.Voter;
 
     /// <summary>One more, at the leader; its answer tells that nothing was lost. Sent again as a client does, because who leads may change.</summary>
     private void Add(ShardCluster cluster)

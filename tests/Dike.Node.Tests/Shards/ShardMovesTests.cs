@@ -54,7 +54,7 @@ public sealed class ShardMovesTests
 
         foreach (int left in founders.Except(moved))
         {
-            Assert.Equal(ReplicaRole.Retired, _cluster.Find(left, Ring)!.Members.Role);
+            Assert.Equal(ReplicaRole.Retired, _cluster.Find(left, Ring)!.Log.Members.Role);
             Assert.Equal(CallStatus.UnknownGroup, _cluster.CallAt(left, Calls.Query(Ledger.Read, consistency: consistency)).Status);
         }
     }
@@ -67,7 +67,8 @@ public sealed class ShardMovesTests
         Add();
         int old = _cluster.LeaderOf(Ring);
         int[] others = [.. Enumerable.Range(0, 5).Where(node => node != old)];
-        _cluster.Order(Ring, (core, _, _) => core.Members.Keeper.Want([.. others[..3].Select(node => new MemberPlace(_cluster.Nodes[node], (ulong)node + 1))]));
+        _cluster.Order(Ring, (core, _, _) =>
+            core.Log.Members.Keeper.Want([.. others[..3].Select(node => new MemberPlace(_cluster.Nodes[node], (ulong)node + 1))]));
         int answered = 0;
         for (int tick = 0; tick < 3 * ShardCluster.TicksPerSecond; tick++)
         {
@@ -98,8 +99,9 @@ public sealed class ShardMovesTests
         int[] next = [.. Enumerable.Range(0, 5).Where(node => node != old).Take(3)];
         var answers = new Answers();
         long sent = 0;
-        _cluster.Order(Ring, (core, _, _) => core.Members.Keeper.Want([.. next.Select(node => new MemberPlace(_cluster.Nodes[node], (ulong)node + 1))]));
-        while (_cluster.Find(old, Ring)!.Members.Role == ReplicaRole.Voter && sent < 1_000)
+        _cluster.Order(
+            Ring, (core, _, _) => core.Log.Members.Keeper.Want([.. next.Select(node => new MemberPlace(_cluster.Nodes[node], (ulong)node + 1))]));
+        while (_cluster.Find(old, Ring)!.Log.Members.Role == ReplicaRole.Voter && sent < 1_000)
         {
             for (int command = 0; command < 2; command++)
             {
@@ -129,21 +131,22 @@ public sealed class ShardMovesTests
         bool isHeld = false;
         _cluster.Loses = (from, to) => isHeld && from != founders[0] && to != founders[0];
         _cluster.OnEnvelope = (_, _, envelope) => isHeld |= envelope.Group == Ring && envelope.Message?.Configuration.Value > 1;
-        _cluster.Order(Ring, (core, _, _) => core.Members.Keeper.Want([.. moved.Select(node => new MemberPlace(_cluster.Nodes[node], (ulong)node + 1))]));
+        _cluster.Order(
+            Ring, (core, _, _) => core.Log.Members.Keeper.Want([.. moved.Select(node => new MemberPlace(_cluster.Nodes[node], (ulong)node + 1))]));
 
         // From the first word in the next configuration on the next members hear the one that leaves and nobody else.
         _cluster.RunUntil(() => isHeld, "the next configuration");
         _cluster.Run(8);
-        GroupCore leaver = _cluster.Find(founders[0], Ring)!;
-        Assert.NotEqual(ReplicaRole.Retired, leaver.Members.Role);
-        Assert.NotNull(leaver.BatchAt(Slot.First));
+        RingCore leaver = _cluster.Find(founders[0], Ring)!;
+        Assert.NotEqual(ReplicaRole.Retired, leaver.Log.Members.Role);
+        Assert.NotNull(leaver.Log.Replica.BatchAt(Slot.First));
 
         isHeld = false;
         _cluster.OnEnvelope = static (_, _, _) => { };
         _cluster.Loses = static (_, _) => false;
         Add();
-        _cluster.RunUntil(() => leaver.Members.Role == ReplicaRole.Retired, "the end of the leaver");
-        Assert.Equal(ReplicaRole.Voter, _cluster.Find(newcomer, Ring)!.Members.Role);
+        _cluster.RunUntil(() => leaver.Log.Members.Role == ReplicaRole.Retired, "the end of the leaver");
+        Assert.Equal(ReplicaRole.Voter, _cluster.Find(newcomer, Ring)!.Log.Members.Role);
     }
 
     /// <summary>Who has left for good is left alone: not even one that comes back with nothing, and asks everybody, is referred to it.</summary>
@@ -162,7 +165,7 @@ public sealed class ShardMovesTests
         _cluster.OnEnvelope = (from, to, envelope) => asked.UnionWith(envelope.Group == Ring && left.Contains(to) ? new[] { to } : []);
 
         _cluster.Start(lost);
-        _cluster.RunUntil(() => _cluster.Find(lost, Ring)?.Members.Role == ReplicaRole.Voter, "the admission of the member that came back");
+        _cluster.RunUntil(() => _cluster.Find(lost, Ring)?.Log.Members.Role == ReplicaRole.Voter, "the admission of the member that came back");
         Add();
 
         Assert.Empty(asked);

@@ -36,16 +36,17 @@ public sealed class ShardSpaceTests
         int full = (leader + 1) % 3;
         _cluster.SetFull(full, true);
         _cluster.Run(1);
-        Slot before = _cluster.Find(full, Ring)!.Decided;
+        Slot before = _cluster.Find(full, Ring)!.Log.Replica.Decided;
 
         for (int count = 0; count < 50; count++)
         {
             Add();
         }
 
-        Assert.Equal(before, _cluster.Find(full, Ring)!.Decided);
+        Assert.Equal(before, _cluster.Find(full, Ring)!.Log.Replica.Decided);
         _cluster.SetFull(full, false);
-        _cluster.RunUntil(() => _cluster.Find(full, Ring)!.Applied == _cluster.Find(leader, Ring)!.Applied, "the follower's state");
+        _cluster.RunUntil(
+            () => _cluster.Find(full, Ring)!.AppliedRing.Applied == _cluster.Find(leader, Ring)!.AppliedRing.Applied, "the follower's state");
     }
 
     /// <summary>It still votes: without it the group would have no leader.</summary>

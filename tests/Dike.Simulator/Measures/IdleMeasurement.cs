@@ -89,7 +89,8 @@ internal static class IdleMeasurement
 
     /// <summary>Whether every replica is in touch with its leader, and every leader knows that its followers lack nothing.</summary>
     private static bool AreWhole(SimulatedWorld world) =>
-        world.Nodes.All(static node => node.Shard.Groups.All.All(static host => host.Core.LeaderNode is not null && (!host.Core.IsLeader || host.Core.HasSettled)));
+        world.Nodes.All(static node => node.Shard.Groups.All.All(
+            static host => host.Core.Log.Leadership.LeaderNode is not null && (!host.Core.IsLeader || host.Core.Log.HasSettled)));
 
     private static void Create(MeasuredCluster cluster, string ring, int partitions)
     {
@@ -110,7 +111,8 @@ internal static class IdleMeasurement
     }
 
     private static bool IsQuiet(SimulatedWorld world, int groups) =>
-        world.Nodes.All(node => node.Store.IsSynced && node.Shard.Groups.All.Count == groups + 1 && node.Shard.Groups.All.All(static host => host.Core.IsQuiet && host.Core.LeaderNode is not null));
+        world.Nodes.All(node => node.Store.IsSynced && node.Shard.Groups.All.Count == groups + 1
+            && node.Shard.Groups.All.All(static host => host.Core.Log.IsQuiet && host.Core.Log.Leadership.LeaderNode is not null));
 
     private static int RecordsOf(SimulatedWorld world) => world.Nodes.Sum(static node => node.Store.Count);
 }

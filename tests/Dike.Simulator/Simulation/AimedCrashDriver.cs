@@ -134,5 +134,6 @@ internal sealed class AimedCrashDriver
     }
 
     private static int[] GroupsOf(SimulatedNode node) =>
-        [.. node.Shard.Groups.All.Where(host => host.Description.Group.Value > 0 && host.Core.Members.Role == ReplicaRole.Voter).Select(host => host.Description.Group.Value)];
+        [.. node.Shard.Groups.All.Where(host => host.Description.Group.Value > 0 && host.Core.Log.Members.Role == ReplicaRole.Voter)
+            .Select(host => host.Description.Group.Value)];
 }

@@ -30,7 +30,7 @@ internal sealed class GroupFaultDriver(SimulatedWorld world, OpenFaults open)
     /// <summary>Transfers a group's leadership to a node, or to any if that is -1.</summary>
     public void Transfer(int group, int to, Action done) => Order(group, LeaderOf, MostTries, (core, now, outputs) =>
     {
-        if (core.Members.Current.Length == 1)
+        if (core.Log.Members.Current.Length == 1)
         {
             Wish(core, Grow); // There is nobody to hand over to: the group gets somebody first.
             return false;
@@ -63,7 +63,7 @@ internal sealed class GroupFaultDriver(SimulatedWorld world, OpenFaults open)
             MostTries,
             (core, now, outputs) =>
             {
-                slot = core.Applied;
+                slot = core.AppliedRing.Applied;
                 return core.TakeSnapshot(isForced: true, now, outputs) is null;
             },
             () => done(slot));
@@ -76,7 +76,8 @@ internal sealed class GroupFaultDriver(SimulatedWorld world, OpenFaults open)
     public IEnumerable<SimulatedNode> HoldersOf(int group) => world.Nodes.Where(node => node.IsAlive && node.Shard.Groups.Find(group) is not null);
 
     /// <summary>Whether every group counts on the present directory of every member: nobody's data was lost that has not been replaced since.</summary>
-    public bool AreComplete() => world.Nodes.All(node => !node.IsAlive || (node.Store.IsSynced && node.Shard.Groups.All.All(host => host.Core.Members.Current.All(IsPresent))));
+    public bool AreComplete() => world.Nodes.All(
+        node => !node.IsAlive || (node.Store.IsSynced && node.Shard.Groups.All.All(host => host.Core.Log.Members.Current.All(IsPresent))));
 
     private void Begin(PlannedFault fault, int group)
     {
@@ -98,7 +99,7 @@ internal sealed class GroupFaultDriver(SimulatedWorld world, OpenFaults open)
     }
 
     /// <summary>Gives an order to the node that <paramref name="whom"/> names, until one says that it is done.</summary>
-    private void Order(int group, Func<int, SimulatedNode?> whom, int left, Func<GroupCore, Moment, GroupOutputs, bool> order, Action done)
+    private void Order(int group, Func<int, SimulatedNode?> whom, int left, Func<RingCore, Moment, GroupOutputs, bool> order, Action done)
     {
         bool isHandled = false;
         void Again()
@@ -175,7 +176,7 @@ internal sealed class GroupFaultDriver(SimulatedWorld world, OpenFaults open)
 
     /// <summary>The newest configuration in which a running replica is.</summary>
     private ConfigurationId ConfigurationOf(int group) =>
-        HoldersOf(group).Select(node => node.Shard.Groups.Find(group)!.Core.Members.Configuration).DefaultIfEmpty(ConfigurationId.First).Max();
+        HoldersOf(group).Select(node => node.Shard.Groups.Find(group)!.Core.Log.Members.Configuration).DefaultIfEmpty(ConfigurationId.First).Max();
 
     private bool IsPresent(Member member)
     {
@@ -183,9 +184,10 @@ internal sealed class GroupFaultDriver(SimulatedWorld world, OpenFaults open)
         return node.Incarnation == member.Incarnation && node is { Store.IsDamaged: false, RunsOldCopy: false };
     }
 
-    private void Wish(GroupCore core, long variant)
+    private void Wish(RingCore core, long variant)
     {
-        List<MemberPlace> places = [.. core.Members.Current.OrderByDescending(member => member.Priority).Select(member => new MemberPlace(member.Node, member.Incarnation))];
+        List<MemberPlace> places = [.. core.Log.Members.Current.OrderByDescending(member => member.Priority)
+            .Select(member => new MemberPlace(member.Node, member.Incarnation))];
         List<MemberPlace> others =
         [
             .. world.Nodes.Where(node => node.IsAlive && places.All(place => place.Node != node.Name)).Select(node => new MemberPlace(node.Name, node.Incarnation)),
@@ -211,6 +213,6 @@ internal sealed class GroupFaultDriver(SimulatedWorld world, OpenFaults open)
                 break;
         }
 
-        core.Members.Keeper.Want([.. places]);
+        core.Log.Members.Keeper.Want([.. places]);
     }
 }

@@ -35,15 +35,17 @@ internal sealed class GroupSizes(SimulatedWorld world)
 
     private bool IsReached(int group) =>
         world.Observer.LeaderOf(group) is >= 0 and int leader && world.Nodes[leader].Shard.Groups.Find(group) is { } host
-        && host.Core.Members.Current.Length == world.Plan.Replicas && host.Core.HasSettled;
+        && host.Core.Log.Members.Current.Length == world.Plan.Replicas && host.Core.Log.HasSettled;
 
-    private void Ask(GroupCore core)
+    private void Ask(RingCore core)
     {
-        if (core.Members.Current.Length != world.Plan.Replicas && !core.Members.Keeper.IsBusy)
+        if (core.Log.Members.Current.Length != world.Plan.Replicas && !core.Log.Members.Keeper.IsBusy)
         {
-            List<MemberPlace> places = [.. core.Members.Current.OrderByDescending(member => member.Priority).Select(member => new MemberPlace(member.Node, member.Incarnation))];
+            List<MemberPlace> places = [.. core.Log.Members.Current.OrderByDescending(member => member.Priority)
+                .Select(member => new MemberPlace(member.Node, member.Incarnation))];
             IEnumerable<SimulatedNode> others = world.Nodes.Where(node => places.All(place => place.Node != node.Name));
-            core.Members.Keeper.Want([.. places, .. others.Take(world.Plan.Replicas - places.Count).Select(node => new MemberPlace(node.Name, node.Incarnation))]);
+            core.Log.Members.Keeper.Want(
+                [.. places, .. others.Take(world.Plan.Replicas - places.Count).Select(node => new MemberPlace(node.Name, node.Incarnation))]);
         }
     }
 }

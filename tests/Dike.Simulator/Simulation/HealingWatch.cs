@@ -46,10 +46,11 @@ internal sealed class HealingWatch(SimulatedWorld world)
 
     private void Look(Healing healing, int looks)
     {
-        GroupCore? newest = world.Nodes.Where(node => node.IsAlive).Select(node => node.Shard.Groups.Find(healing.Group)?.Core).MaxBy(core => core?.Members.Configuration);
-        if (healing.RecoveredAt is null && newest is not null && newest.Members.Configuration.Value > healing.Configuration.Value)
+        RingCore? newest = world.Nodes.Where(node => node.IsAlive).Select(node => node.Shard.Groups.Find(healing.Group)?.Core)
+            .MaxBy(core => core?.Log.Members.Configuration);
+        if (healing.RecoveredAt is null && newest is not null && newest.Log.Members.Configuration.Value > healing.Configuration.Value)
         {
-            healing.Configuration = newest.Members.Configuration;
+            healing.Configuration = newest.Log.Members.Configuration;
             healing.HealedAt = AfterChange(healing.HealedAt, world.Time.Now, IsHealed(newest));
         }
 
@@ -85,15 +86,15 @@ internal sealed class HealingWatch(SimulatedWorld world)
     /// Whether a group could go on: one of its members has whole links with a quorum of them, and all of these run and go on running. What nobody could know of a node, such as how long ago it
     /// started or how far its log goes, is no excuse. Where entries are not synced, those that may have forgotten some are in no quorum, and it may take all members.
     /// </summary>
-    private bool IsHealed(GroupCore newest)
+    private bool IsHealed(RingCore newest)
     {
         int[] running =
         [
             .. world.Nodes.Where(node => node.IsAlive && !world.IsEnding(node.Index))
-                .Where(node => newest.Members.Current.Any(member => member.Node == node.Name && member.Incarnation == node.Incarnation))
+                .Where(node => newest.Log.Members.Current.Any(member => member.Node == node.Name && member.Incarnation == node.Incarnation))
                 .Select(node => node.Index),
         ];
-        int members = newest.Members.Current.Length;
+        int members = newest.Log.Members.Current.Length;
         int needed = world.Plan.Durability == Durability.Synced ? Quorum.Of(members) : members;
         return running.Any(center => running.Count(other => IsWhole(center, other) && IsWhole(other, center)) >= needed);
     }

@@ -50,7 +50,8 @@ internal sealed class LeadershipWatch(SimulatedWorld world)
 
         foreach ((int group, int node) in _checker.Leaders.ToArray())
         {
-            if (CoreOf(group, node) is not { } core || core.IsTransferring || core.Members.Keeper.IsBusy || core.StalledReason is not null || core.QuarantineReason is not null)
+            if (CoreOf(group, node) is not { } core || core.Log.Replica.IsTransferring || core.Log.Members.Keeper.IsBusy
+                || core.Log.Loop.StalledReason is not null || core.Log.Loop.QuarantineReason is not null)
             {
                 _checker.Asked(group, now);
             }
@@ -78,7 +79,7 @@ internal sealed class LeadershipWatch(SimulatedWorld world)
             _checker.Asked(replica.Group, now);
         }
 
-        return _checker.Led(replica, epoch, now, [.. CoreOf(replica.Group, replica.Node)!.Members.Current.Select(NodeOf)]);
+        return _checker.Led(replica, epoch, now, [.. CoreOf(replica.Group, replica.Node)!.Log.Members.Current.Select(NodeOf)]);
     }
 
     /// <summary>A fault has begun. What it touches is in doubt from now on, however short it is.</summary>
@@ -141,7 +142,7 @@ internal sealed class LeadershipWatch(SimulatedWorld world)
     private static bool IsSound(LinkConditions line, long now) =>
         line is { Blocks: 0, Loss: 0, DelayMs: 0, Reorder: 0, Bandwidth: 0, Filter.IsEmpty: true } && line.CloggedUntil <= now && line.BusyUntil <= now && line.LastArrival <= now + LookEveryUs;
 
-    private GroupCore? CoreOf(int group, int node) => world.Nodes[node] is { IsAlive: true } host ? host.Shard.Groups.Find(group)?.Core : null;
+    private RingCore? CoreOf(int group, int node) => world.Nodes[node] is { IsAlive: true } host ? host.Shard.Groups.Find(group)?.Core : null;
 
     private int NodeOf(Member member)
     {

@@ -129,7 +129,7 @@ internal sealed class MemoryWatch
             sessions += view.Sessions;
             logSlots = Math.Max(logSlots, view.LogSlots - BacklogSlots(host.Core));
             blocks = Math.Max(blocks, view.SnapshotBlocks);
-            unapplied = Math.Max(unapplied, host.Core.Decided.Value - host.Core.Applied.Value);
+            unapplied = Math.Max(unapplied, host.Core.Log.Replica.Decided.Value - host.Core.AppliedRing.Applied.Value);
             commandBytes += view.CommandBytes;
             logBytes = Math.Max(logBytes, BytesOfLog(host.Core));
             aside = Math.Max(aside, view.SnapshotBytesAside);
@@ -164,11 +164,11 @@ internal sealed class MemoryWatch
         return (int)(2 * ((between * SnapshotsBehind) + (BatchSlots * SlotBytes)));
     }
 
-    private static long BytesOfLog(GroupCore core)
+    private static long BytesOfLog(RingCore core)
     {
         long bytes = 0;
-        Slot next = (core.Snapshot?.Slot ?? Slot.None) + 1;
-        while (core.BatchAt(next) is { } batch && batch.Last <= core.Decided)
+        Slot next = (core.Log.Replica.Snapshot?.Slot ?? Slot.None) + 1;
+        while (core.Log.Replica.BatchAt(next) is { } batch && batch.Last <= core.Log.Replica.Decided)
         {
             bytes += batch.Bytes;
             next = batch.Last + 1;
@@ -191,15 +191,15 @@ internal sealed class MemoryWatch
     /// The slots of a log that had piled up at a leader without a quorum. They are decided at once, and only the first snapshot that is due
     /// among them is taken, so they stay until the next one.
     /// </summary>
-    private long BacklogSlots(GroupCore core)
+    private long BacklogSlots(RingCore core)
     {
-        (int group, long decided) = (core.Description.Group.Value, core.Decided.Value);
+        (int group, long decided) = (core.Description.Group.Value, core.Log.Replica.Decided.Value);
         (long after, long through) = _backlogs.GetValueOrDefault(group);
-        if (core.IsLeader && core.Last.Value - decided > BatchSlots)
+        if (core.IsLeader && core.Log.Replica.Last.Value - decided > BatchSlots)
         {
-            (after, through) = _backlogs[group] = (decided < through ? after : decided, core.Last.Value);
+            (after, through) = _backlogs[group] = (decided < through ? after : decided, core.Log.Replica.Last.Value);
         }
 
-        return Math.Max(0, Math.Min(through, decided) - Math.Max(after, core.Snapshot?.Slot.Value ?? 0));
+        return Math.Max(0, Math.Min(through, decided) - Math.Max(after, core.Log.Replica.Snapshot?.Slot.Value ?? 0));
     }
 }

@@ -142,5 +142,5 @@ internal sealed class NodeFaultDriver(SimulatedWorld world, OpenFaults open, Gro
         world.Plan.Replicas >= 3 && world.Nodes.Count(other => other.IsAlive) > world.Plan.Nodes / 2 && HasCopies(node) && groups.AreComplete();
 
     /// <summary>Whether each group on the node has two more members, so that one of them holds whatever it has decided.</summary>
-    private static bool HasCopies(SimulatedNode node) => node.Shard.Groups.All.All(host => host.Core.Members.Current.Length >= 3);
+    private static bool HasCopies(SimulatedNode node) => node.Shard.Groups.All.All(host => host.Core.Log.Members.Current.Length >= 3);
 }

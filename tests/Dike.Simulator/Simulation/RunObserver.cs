@@ -202,9 +202,9 @@ internal sealed class RunObserver
     public string? End() => _memory.End();
 
     /// <summary>What is known of a replica; one that is met for the first time since it started, or under another id, is told to the checkers as one that starts.</summary>
-    private ReplicaWatch Meet(SimulatedNode node, int group, GroupCore core)
+    private ReplicaWatch Meet(SimulatedNode node, int group, RingCore core)
     {
-        ReplicaId id = core.Members.Here.Id;
+        ReplicaId id = core.Log.Members.Here.Id;
         if (!_seen.TryGetValue((group, node.Index), out ReplicaWatch? seen) || seen.Replica.Id != id)
         {
             var replica = new ObservedReplica(group, node.Index, id);
@@ -237,7 +237,7 @@ internal sealed class RunObserver
         }
     }
 
-    private void Look(SimulatedNode node, int group, GroupCore core, bool isOnShard)
+    private void Look(SimulatedNode node, int group, RingCore core, bool isOnShard)
     {
         RareBranches = RareBranches.Union(core.View.RareBranches);
         if (node.RunsOldCopy)
@@ -253,12 +253,12 @@ internal sealed class RunObserver
 
         ReplicaWatch seen = Meet(node, group, core);
         seen.FollowPlace(core);
-        if (core.Decided != seen.Decided || core.LeadsIn != seen.LeadsIn)
+        if (core.Log.Replica.Decided != seen.Decided || core.Log.LeadsIn != seen.LeadsIn)
         {
             Configure(node, group, core);
-            if (core.LeadsIn is { } ballot && seen.LeadsIn != ballot)
+            if (core.Log.LeadsIn is { } ballot && seen.LeadsIn != ballot)
             {
-                Led(seen.Replica, core.Members.Configuration, ballot);
+                Led(seen.Replica, core.Log.Members.Configuration, ballot);
             }
 
             seen.FollowLog(core);
@@ -273,12 +273,12 @@ internal sealed class RunObserver
         }
     }
 
-    private void Configure(SimulatedNode node, int group, GroupCore core)
+    private void Configure(SimulatedNode node, int group, RingCore core)
     {
-        if (_configured.Add((group, core.Members.Configuration.Value)))
+        if (_configured.Add((group, core.Log.Members.Configuration.Value)))
         {
             _world.NoteEpoch(node);
-            _agreement.Configured(group, core.Members.Configuration, [.. core.Members.Current.Select(member => member.Id)]);
+            _agreement.Configured(group, core.Log.Members.Configuration, [.. core.Log.Members.Current.Select(member => member.Id)]);
         }
     }
 
@@ -301,9 +301,9 @@ internal sealed class RunObserver
     {
         foreach (GroupHost host in node.Shard.Groups.All)
         {
-            if (host.Core.LeadsIn is { } ballot)
+            if (host.Core.Log.LeadsIn is { } ballot)
             {
-                _leaders.Led(host.Description.Group.Value, node.Index, new Epoch(host.Core.Members.Configuration, ballot));
+                _leaders.Led(host.Description.Group.Value, node.Index, new Epoch(host.Core.Log.Members.Configuration, ballot));
             }
         }
     }

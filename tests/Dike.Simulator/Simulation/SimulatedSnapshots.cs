@@ -19,7 +19,7 @@ internal sealed class SimulatedSnapshots(SimulatedWorld world, SimulatedNode nod
     /// <inheritdoc/>
     public void Run(GroupId group, SnapshotRequest request)
     {
-        if (request is SaveSnapshot save && node.Shard.Groups.Find(group.Value) is { } host && save.Info.Slot > host.Core.Decided)
+        if (request is SaveSnapshot save && node.Shard.Groups.Find(group.Value) is { } host && save.Info.Slot > host.Core.Log.Replica.Decided)
         {
             // It comes from another replica: the process may die before it is saved, or when it is and the log does not know it yet.
             node.Crash.ReachSoon(CrashPoint.WithinInstall, 6_000);

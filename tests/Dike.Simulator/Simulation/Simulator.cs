@@ -143,7 +143,10 @@ internal sealed class Simulator
     private string Describe(int group) => string.Join(
         "; ",
         _world.Nodes.Where(node => node.IsAlive).Select(node => node.Shard.Groups.Find(group) is { } host
-            ? string.Create(CultureInfo.InvariantCulture, $"{node.Name} decided {host.Core.Decided} applied {host.Core.Applied} {host.Core.QuarantineReason ?? host.Core.StalledReason}")
+            ? string.Create(
+                CultureInfo.InvariantCulture,
+                $"{node.Name} decided {host.Core.Log.Replica.Decided} applied {host.Core.AppliedRing.Applied} "
+                + $"{host.Core.Log.Loop.QuarantineReason ?? host.Core.Log.Loop.StalledReason}")
             : $"{node.Name} has no replica"));
 
     /// <summary>The replicas were hashed at one slot: what the checkers compare when the run is over.</summary>
@@ -199,7 +202,8 @@ internal sealed class Simulator
 
         for (int group = 1; group <= _world.Plan.Groups; group++)
         {
-            if (_world.Observer.LeaderOf(group) is not (>= 0 and int leader) || _world.Nodes[leader].Shard.Groups.Find(group) is not { Core: { IsLeader: true } core } || !core.HasSettled
+            if (_world.Observer.LeaderOf(group) is not (>= 0 and int leader)
+                || _world.Nodes[leader].Shard.Groups.Find(group) is not { Core: { IsLeader: true } core } || !core.Log.HasSettled
                 || core.HasOpenTransactions || !AreLevel(core, group))
             {
                 return false;
@@ -210,21 +214,23 @@ internal sealed class Simulator
     }
 
     /// <summary>Whether every member holds what the leader has decided: the leader waits for no member whose node it does not hear, and one that stood still may only just be back.</summary>
-    private bool AreLevel(GroupCore leader, int group) => leader.Members.Current.All(member =>
-        _world.Nodes.Single(node => node.Name == member.Node).Shard.Groups.Find(group) is { } host && host.Core.Decided >= leader.Decided);
+    private bool AreLevel(RingCore leader, int group) => leader.Log.Members.Current.All(member =>
+        _world.Nodes.Single(node => node.Name == member.Node).Shard.Groups.Find(group) is { } host
+            && host.Core.Log.Replica.Decided >= leader.Log.Replica.Decided);
 
-    private static string Unrest(GroupCore core) => core switch
+    private static string Unrest(RingCore core) => core switch
     {
         { IsLeader: true, HasOpenTransactions: true } => " (transactions are open)",
-        { IsLeader: false } or { HasSettled: true } => "",
-        { Members.Keeper.IsBusy: true } => $" (wants other members than {string.Join(",", core.Members.Current.Select(member => $"{member.Id}@{member.Node}/{member.Incarnation}"))}: {core.Members.Keeper.Obstacle})",
+        { IsLeader: false } or { Log.HasSettled: true } => "",
+        { Log.Members.Keeper.IsBusy: true } =>
+            $" (wants other members than {string.Join(",", core.Log.Members.Current.Select(member => $"{member.Id}@{member.Node}/{member.Incarnation}"))}: {core.Log.Members.Keeper.Obstacle})",
         _ => " (not quiet)",
     };
 
     private string Stuck()
     {
         string nodes = string.Join("; ", _world.Nodes.Select(node => node.IsAlive
-            ? $"{node.Name}: {string.Join(", ", node.Shard.Groups.All.Select(host => $"group {host.Description.Group.Value} {host.Core.Members.Role}{(host.Core.IsLeader ? " leads" : "")}{(host.Core.IsQuiet ? "" : " busy")} c{host.Core.Members.Configuration} decided {host.Core.Decided} applied {host.Core.Applied}{Unrest(host.Core)}"))}"
+            ? $"{node.Name}: {string.Join(", ", node.Shard.Groups.All.Select(host => $"group {host.Description.Group.Value} {host.Core.Log.Members.Role}{(host.Core.IsLeader ? " leads" : "")}{(host.Core.Log.IsQuiet ? "" : " busy")} c{host.Core.Log.Members.Configuration} decided {host.Core.Log.Replica.Decided} applied {host.Core.AppliedRing.Applied}{Unrest(host.Core)}"))}"
             : $"{node.Name}: down"));
         return $"The cluster did not settle within 60 s after the faults. {nodes}. Open calls: {_world.Clients.Sum(client => client.Open)}.";
     }

@@ -78,8 +78,8 @@ internal sealed class TransactionWorkload(SimulatedWorld world)
     private long[] LedgerOf(string key)
     {
         int group = world.GroupOf(key);
-        GroupCore leader = world.Nodes[world.Observer.LeaderOf(group)].Shard.Groups.Find(group)!.Core;
-        return (leader.Peek(key) as SimulatedMachine)?.CopyLedger() ?? [];
+        RingCore leader = world.Nodes[world.Observer.LeaderOf(group)].Shard.Groups.Find(group)!.Core;
+        return (leader.AppliedRing.States.Find(key) as SimulatedMachine)?.CopyLedger() ?? [];
     }
 
     private void Transact(SimulatedClient client)

@@ -82,7 +82,8 @@ internal sealed class DeployWorkload(int seed) : Workload(seed)
         await History.CheckAsync(run).ConfigureAwait(true);
         foreach (((string key, int place), int stamp) in AcceptsReplay ? [] : _stamps)
         {
-            IStamped book = run.Cluster.Replicas.Select(replica => replica.Peek(key)).OfType<IStamped>().MaxBy(one => one.Stamps.Count())!;
+            IStamped book =
+                run.Cluster.Replicas.Select(replica => replica.AppliedRing.States.Find(key)).OfType<IStamped>().MaxBy(one => one.Stamps.Count())!;
             int stored = book.Stamps.ElementAt(place - 1);
             run.Require(stored == stamp, $"Build {stamp} has answered place {place} of key {key}, and build {stored} has run it again.");
         }
@@ -95,11 +96,11 @@ internal sealed class DeployWorkload(int seed) : Workload(seed)
     private static void AllowStallsOfMovingReplicas(VirtualCluster cluster)
     {
         HashSet<(int Group, ReplicaId Id)> before =
-            [.. cluster.Replicas.SelectMany(replica => replica.Members.Current.Select(member => (replica.Description.Group.Value, member.Id)))];
+            [.. cluster.Replicas.SelectMany(replica => replica.Log.Members.Current.Select(member => (replica.Description.Group.Value, member.Id)))];
         cluster.AllowStalls((_, replica) =>
         {
-            ReplicaId id = replica.Members.Here.Id;
-            return !before.Contains((replica.Description.Group.Value, id)) || !replica.Members.IsMember(id);
+            ReplicaId id = replica.Log.Members.Here.Id;
+            return !before.Contains((replica.Description.Group.Value, id)) || !replica.Log.Members.IsMember(id);
         });
     }
 

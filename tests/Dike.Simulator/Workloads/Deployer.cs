@@ -54,8 +54,8 @@ internal sealed class Deployer(bool isCalm, Func<MachineType[]> makeBuilds)
 
     /// <summary>A deploy on top of one that was given up does not get ready by itself. Its status tells the operator to continue.</summary>
     private static bool MayContinue(SimulationContext run, VirtualNode node) => HasCaughtUp(node) || node.Replicas.Any(replica =>
-        replica.Deploy.Status == DeployStatus.NoSpare && !run.Cluster.Network.IsPartitioned
-        && replica.Deploy.Peers.Members.DistinctBy(report => report.Build).Count() > 2);
+        replica.Log.Deploy.Status == DeployStatus.NoSpare && !run.Cluster.Network.IsPartitioned
+        && replica.Log.Deploy.Peers.Members.DistinctBy(report => report.Build).Count() > 2);
 
     /// <summary>The nodes whose status names a build that must run once more.</summary>
     private IEnumerable<(VirtualNode Node, Build Build)> Refusals(SimulationContext run) =>
@@ -68,7 +68,7 @@ internal sealed class Deployer(bool isCalm, Func<MachineType[]> makeBuilds)
         select (node, new Build(index >= 0 ? index : _installed[node].Index, needsVisitor || _installed[node].HasVisitor));
 
     /// <summary>The status lists the needed revisions in its first parentheses.</summary>
-    private static bool Needs(GroupCore replica, MachineType build) => replica.Deploy.Status?.Text.Split("(revision ") is [_, var rest]
+    private static bool Needs(RingCore replica, MachineType build) => replica.Log.Deploy.Status?.Text.Split("(revision ") is [_, var rest]
         && rest[..rest.IndexOf(')', StringComparison.Ordinal)].Contains($"{BuildRevision.Of(build).Own}", StringComparison.Ordinal);
 
     private static async Task<bool> WaitAsync(SimulationContext run, int seconds, Func<bool> condition)
@@ -77,9 +77,10 @@ internal sealed class Deployer(bool isCalm, Func<MachineType[]> makeBuilds)
         while (!condition() && run.Cluster.Loop.Elapsed < end)
         {
             await run.Cluster.Loop.DelayAsync(Poll / 4).ConfigureAwait(false);
-            bool differ = run.Cluster.Replicas.Any(one => one.Deploy.Status?.Text.Contains("different results", StringComparison.Ordinal) == true);
+            bool differ =
+                run.Cluster.Replicas.Any(one => one.Log.Deploy.Status?.Text.Contains("different results", StringComparison.Ordinal) == true);
             run.Require(!differ, "Replicas migrate one state to different results.");
-            string? unfit = run.Cluster.Replicas.Select(one => one.Deploy.Status?.Text)
+            string? unfit = run.Cluster.Replicas.Select(one => one.Log.Deploy.Status?.Text)
                 .FirstOrDefault(text => text?.Contains("does not fit the state", StringComparison.Ordinal) == true);
             run.Require(unfit is null, $"{unfit}");
         }
@@ -154,7 +155,7 @@ internal sealed class Deployer(bool isCalm, Func<MachineType[]> makeBuilds)
             }
         }
 
-        bool IsDone(VirtualNode node) => HasCaughtUp(node) && _installed[node] == _target && !node.Replicas.Any(one => one.Deploy.IsWaiting);
+        bool IsDone(VirtualNode node) => HasCaughtUp(node) && _installed[node] == _target && !node.Replicas.Any(one => one.Log.Deploy.IsWaiting);
     }
 
     private async Task DeployAsync(SimulationContext run, string kind, Build build, params VirtualNode[] nodes)

@@ -39,10 +39,10 @@ internal sealed class RecordStores
         }
     }
 
-    private static bool IsMerged(GroupCore replica) =>
+    private static bool IsMerged(RingCore replica) =>
         replica.AppliedRing.Tables.Disk is not { } disk || (disk.Lease.Group.Leases == LeasesOf(replica) && disk.Top.Chain.Count() <= MostLayers);
 
     /// <summary>The rings of a shared log have their layers together.</summary>
-    private static int LeasesOf(GroupCore replica) =>
+    private static int LeasesOf(RingCore replica) =>
         replica.AppliedRing.Rings.All.Where(ring => ring.Tables.Disk is not null).Sum(ring => 1 + ring.Contract.Indexes.Length);
 }

@@ -24,7 +24,7 @@ internal static class RolloutFaults
     /// <summary>Empties the disk of the only node that applies a group's log while the given one is down. It returns with its build.</summary>
     public static void WipeLastApplier(SimulationContext run, VirtualNode stopped)
     {
-        VirtualNode[] waiting = [.. run.Cluster.Nodes.Where(node => node.Replicas.Any(replica => replica.Deploy.IsWaiting))];
+        VirtualNode[] waiting = [.. run.Cluster.Nodes.Where(node => node.Replicas.Any(replica => replica.Log.Deploy.IsWaiting))];
         if (run.Cluster.Nodes.Length == 3 && run.Cluster.Nodes.Remove(stopped).Except(waiting).ToArray() is [var last])
         {
             run.Cluster.NoteFault("wipe", last);
@@ -36,10 +36,10 @@ internal static class RolloutFaults
     /// <summary>A node has passed its health check. Whichever other node stops next, each of its groups must keep a replica that applies.</summary>
     public static void RequireSpareApplier(SimulationContext run, VirtualNode ready)
     {
-        foreach (GroupCore replica in ready.Logs.Where(one => one.Deploy.IsWaiting))
+        foreach (RingCore replica in ready.Logs.Where(one => one.Log.Deploy.IsWaiting))
         {
             int group = replica.Description.Group.Value;
-            int appliers = run.Cluster.Nodes.Count(node => node.ReplicaOf(group) is { Deploy.IsWaiting: false });
+            int appliers = run.Cluster.Nodes.Count(node => node.ReplicaOf(group) is { Log.Deploy.IsWaiting: false });
             run.Require(appliers != 1, $"{ready.Name} counts as caught up, and only one node applies group {group}.{run.Cluster.Describe()}");
         }
     }

@@ -25,7 +25,7 @@ internal abstract class Workload
     public Action<string>? Log { get; set; }
 
     /// <inheritdoc cref="DikeTestClusterOptions.OnDecided"/>
-    public Action<Node.Groups.GroupCore, Paxos.EntryBatch>? OnDecided { get; set; }
+    public Action<Node.Groups.RingCore, Paxos.EntryBatch>? OnDecided { get; set; }
 
     /// <summary>The kind of each fault.</summary>
     public List<string> Faults { get; } = [];

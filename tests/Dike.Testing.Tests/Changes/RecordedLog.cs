@@ -26,7 +26,7 @@ internal sealed class RecordedLog(GroupDescription description, MachineType type
         await workload.RunAsync();
         return [.. logs.Values.Where(log => log.Group != 0 && log.Batches.Count > 0)];
 
-        void Take(GroupCore replica, EntryBatch batch)
+        void Take(RingCore replica, EntryBatch batch)
         {
             logs.TryAdd(replica.Description.Group.Value, new RecordedLog(replica.Description, replica.AppliedRing.Type));
             logs[replica.Description.Group.Value].Add(batch);

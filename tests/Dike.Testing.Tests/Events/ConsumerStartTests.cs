@@ -91,7 +91,7 @@ public sealed class ConsumerStartTests : ConsumerScript
 
             Assert.Equal(Enumerable.Repeat(1, 20), Ear.Heard.Times());
             Assert.Empty(await WarningsAsync());
-            await Run.Cluster.UntilAsync("quiet groups", () => Run.Cluster.Replicas.All(replica => replica.IsQuiet));
+            await Run.Cluster.UntilAsync("quiet groups", () => Run.Cluster.Replicas.All(replica => replica.Log.IsQuiet));
         },
         partitions: 4);
 

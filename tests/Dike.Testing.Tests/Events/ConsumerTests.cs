@@ -24,7 +24,7 @@ public sealed class ConsumerTests
 
         await HeardAsync(run, 4);
         Assert.Equal(await run.Client.BellEvents().ReadHistoryAsync().Select(one => one.Id).ToArrayAsync(), _listener.Heard.Select(one => one.Id));
-        await run.Cluster.UntilAsync("quiet groups", () => run.Cluster.Replicas.All(replica => replica.IsQuiet));
+        await run.Cluster.UntilAsync("quiet groups", () => run.Cluster.Replicas.All(replica => replica.Log.IsQuiet));
     });
 
     [Fact]

@@ -162,8 +162,9 @@ public sealed class LostHistoryTests
             return;
         }
 
-        await run.Cluster.UntilAsync("the standstill", () => members[..2].All(node => node.ReplicaOf(Group)?.SeeStandstill() is { Obstacle: null }));
-        await run.Client.Admin.GoOnAsync(Group, members[0].ReplicaOf(Group)!.Last.Value);
+        await run.Cluster.UntilAsync(
+            "the standstill", () => members[..2].All(node => node.ReplicaOf(Group)?.Log.Orders.SeeStandstill() is { Obstacle: null }));
+        await run.Client.Admin.GoOnAsync(Group, members[0].ReplicaOf(Group)!.Log.Replica.Last.Value);
     }
 
     /// <summary>Makes the new log longer than the lost one, so that a slot alone proves nothing.</summary>

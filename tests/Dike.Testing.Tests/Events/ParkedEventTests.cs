@@ -50,7 +50,7 @@ public sealed class ParkedEventTests : ConsumerScript
 
         Assert.Equal("b", Ear.Heard.Single().Key);
         Assert.Equal(100, (await Admin.GetOutboxAsync()).Entries.Count(letter => letter.LastError == "System.IO.IOException: deaf"));
-        await Run.Cluster.UntilAsync("quiet groups", () => Run.Cluster.Replicas.All(replica => replica.IsQuiet));
+        await Run.Cluster.UntilAsync("quiet groups", () => Run.Cluster.Replicas.All(replica => replica.Log.IsQuiet));
     });
 
     [Fact]

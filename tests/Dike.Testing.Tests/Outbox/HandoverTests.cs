@@ -77,7 +77,7 @@ public sealed class HandoverTests
     [SlowFact]
     public Task HandoverThatIsCalledOff_LetsWorkContinue() => RepeatsNothingAsync(3, async (run, office) =>
     {
-        GroupCore leader = office.Leader.Replicas.First(one => one.IsLeader && one.Machine == nameof(Mailer));
+        RingCore leader = office.Leader.Replicas.First(one => one.IsLeader && one.Machine == nameof(Mailer));
         Assert.False(leader.Drain.TryDrain(leader.View.SteppedAtMs));
         await run.WaitAsync(2);
         Assert.False(leader.Drain.IsBusy);

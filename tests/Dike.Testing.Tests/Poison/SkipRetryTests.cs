@@ -56,8 +56,8 @@ public sealed class SkipRetryTests
 
         await calls;
         await AssertServesAsync(cluster, client);
-        GroupCore replica = cluster.Nodes[0].ReplicaOf(2)!;
-        Assert.InRange(replica.AppliedRing.Skipped.Through(replica.Applied).Count, 2, int.MaxValue);
+        RingCore replica = cluster.Nodes[0].ReplicaOf(2)!;
+        Assert.InRange(replica.AppliedRing.Skipped.Through(replica.AppliedRing.Applied).Count, 2, int.MaxValue);
     });
 
     [Fact]
@@ -159,13 +159,13 @@ public sealed class SkipRetryTests
     /// <summary>Restarts nodes as a supervisor would, until all have a slot in quarantine, and skips that.</summary>
     private static async Task CrashAndSkipAsync(VirtualCluster cluster, IDikeClient client, int group)
     {
-        while (!cluster.Nodes.All(node => node.ReplicaOf(group)?.QuarantineReason is not null))
+        while (!cluster.Nodes.All(node => node.ReplicaOf(group)?.Log.Loop.QuarantineReason is not null))
         {
             await cluster.Loop.DelayAsync(TimeSpan.FromMilliseconds(100));
             await Task.WhenAll(cluster.Nodes.Where(HasCrashed).Select(node => node.StartAsync()));
         }
 
-        await client.Admin.SkipAsync(group, cluster.Nodes[0].ReplicaOf(group)!.Applied.Value + 1);
+        await client.Admin.SkipAsync(group, cluster.Nodes[0].ReplicaOf(group)!.AppliedRing.Applied.Value + 1);
         await cluster.Loop.DelayAsync(TimeSpan.FromSeconds(10));
         Assert.DoesNotContain(true, cluster.Nodes.Select(HasCrashed));
     }

@@ -280,15 +280,15 @@ public sealed class ProcedureTests
         async bank =>
         {
             Task<string> call = bank.Dike.Teller("t", new() { MaxWait = TimeSpan.FromMinutes(10) }).RunAsync(["add a 1", "try note j crash"]);
-            while (!bank.Cluster.Nodes.All(node => node.Replicas.Any(replica => replica.QuarantineReason is not null)))
+            while (!bank.Cluster.Nodes.All(node => node.Replicas.Any(replica => replica.Log.Loop.QuarantineReason is not null)))
             {
                 await bank.PauseAsync(TimeSpan.FromMilliseconds(100));
                 await Task.WhenAll(bank.Cluster.Nodes.Where(HasCrashed).Select(node => node.StartAsync()));
             }
 
-            GroupCore stuck = bank.Cluster.Replicas.First(replica => replica.QuarantineReason is not null);
-            Assert.Contains("Teller.Run on key 't'", stuck.QuarantineReason, StringComparison.Ordinal);
-            await bank.Dike.Admin.SkipAsync(stuck.AppliedRing.Description.Group.Value, stuck.Applied.Value + 1);
+            RingCore stuck = bank.Cluster.Replicas.First(replica => replica.Log.Loop.QuarantineReason is not null);
+            Assert.Contains("Teller.Run on key 't'", stuck.Log.Loop.QuarantineReason, StringComparison.Ordinal);
+            await bank.Dike.Admin.SkipAsync(stuck.AppliedRing.Description.Group.Value, stuck.AppliedRing.Applied.Value + 1);
 
             Assert.Equal("skipped", (await Assert.ThrowsAsync<CommandRejectedException>(() => call)).RejectionCode);
             Assert.Equal("11", await bank.RunAsync("add a 1"));

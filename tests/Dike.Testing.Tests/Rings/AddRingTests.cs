@@ -207,7 +207,7 @@ public sealed class AddRingTests
         return backup;
     }
 
-    private static GroupCore ReplicaOf(DikeTestCluster cluster, string ring) => cluster.Cluster.Replicas.First(core => core.Description.Ring == ring);
+    private static RingCore ReplicaOf(DikeTestCluster cluster, string ring) => cluster.Cluster.Replicas.First(core => core.Description.Ring == ring);
 
     private static GroupOptions OptionsOf(DikeTestCluster cluster, string ring) => ReplicaOf(cluster, ring).Options;
 

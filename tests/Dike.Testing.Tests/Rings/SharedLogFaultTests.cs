@@ -77,8 +77,8 @@ public sealed class SharedLogFaultTests
         await dike.Pantry("a").StoreAsync(1);
         await (hasSnapshot ? cluster.SnapshotAndRestoreAsync() : Task.CompletedTask);
         await dike.Pantry("a").StoreAsync(2);
-        GroupCore leader = cluster.Cluster.Replicas.First(replica => replica is { Machine: nameof(Pantry), IsLeader: true });
-        (int group, long slot) = (leader.Description.Group.Value, leader.Applied.Value);
+        RingCore leader = cluster.Cluster.Replicas.First(replica => replica is { Machine: nameof(Pantry), IsLeader: true });
+        (int group, long slot) = (leader.Description.Group.Value, leader.AppliedRing.Applied.Value);
         await dike.Cellar("a").StoreAsync(2);
 
         var refusal = await Assert.ThrowsAsync<CommandRejectedException>(() => dike.Admin.SkipAsync(group, slot));
@@ -112,7 +112,7 @@ public sealed class SharedLogFaultTests
         await cluster.Client.Pantry("k").StoreAsync(1);
         await cluster.VerifyReplicasAsync();
 
-        ((Pantry)cluster.Cluster.Replicas.First(replica => replica.Machine == nameof(Pantry)).Peek("k")!).Store(2);
+        ((Pantry)cluster.Cluster.Replicas.First(replica => replica.Machine == nameof(Pantry)).AppliedRing.States.Find("k")!).Store(2);
 
         var error = await Assert.ThrowsAsync<DikeTestException>(cluster.VerifyReplicasAsync);
         Assert.Matches("Pantry.* key 'k', first at _jars", error.Message);

@@ -21,7 +21,7 @@ public sealed class RunObserverTests
     public void Run_CleanPlan_OutcomesOfEverySlotWereTold()
     {
         SimulatedWorld world = RunClean();
-        Slot last = world.Nodes[0].Shard.Groups.Find(1)!.Core.Applied;
+        Slot last = world.Nodes[0].Shard.Groups.Find(1)!.Core.AppliedRing.Applied;
 
         Start(world, new Slot(last.Value - 1));
         string? failure = world.Observer.Agreement.Applied(Ghost, last, 1, 0xBAD);
@@ -33,7 +33,7 @@ public sealed class RunObserverTests
     public void Run_CleanPlan_DecidedSlotsWereTold()
     {
         SimulatedWorld world = RunClean();
-        Slot last = world.Nodes[0].Shard.Groups.Find(1)!.Core.Decided;
+        Slot last = world.Nodes[0].Shard.Groups.Find(1)!.Core.Log.Replica.Decided;
 
         Start(world, Slot.None);
         string? failure = world.Observer.Agreement.Decided(Ghost, ConfigurationId.First, new ObservedBatch(last, 1, 0xBAD));
@@ -45,7 +45,7 @@ public sealed class RunObserverTests
     public void Run_CleanPlan_SnapshotsWereTold()
     {
         SimulatedWorld world = RunClean();
-        Slot slot = world.Nodes[0].Shard.Groups.Find(1)!.Core.Snapshot!.Slot;
+        Slot slot = world.Nodes[0].Shard.Groups.Find(1)!.Core.Log.Replica.Snapshot!.Slot;
 
         Start(world, slot);
         string? failure = world.Observer.Agreement.SnapshotHashed(Ghost, slot, "bad");
@@ -57,7 +57,7 @@ public sealed class RunObserverTests
     public void Run_CleanPlan_StatesOfTheLastComparisonWereTold()
     {
         SimulatedWorld world = RunClean();
-        Slot last = world.Nodes[0].Shard.Groups.Find(1)!.Core.Applied;
+        Slot last = world.Nodes[0].Shard.Groups.Find(1)!.Core.AppliedRing.Applied;
 
         Start(world, last);
         string[] contradicted = [.. Enumerable.Range(1, (int)last.Value).Select(slot => world.Observer.Agreement.StateHashed(Ghost, new Slot(slot), "bad")).OfType<string>()];
@@ -96,7 +96,7 @@ public sealed class RunObserverTests
         RunResult result = Simulator.RunSpoiled(Plan(), world => world.Time.At(MiddleUs, () =>
         {
             int leader = world.Observer.LeaderOf(1);
-            Ballot ballot = world.Nodes[leader].Shard.Groups.Find(1)!.Core.LeadsIn!.Value;
+            Ballot ballot = world.Nodes[leader].Shard.Groups.Find(1)!.Core.Log.LeadsIn!.Value;
             var twin = new ObservedReplica(1, 7, ballot.Owner);
 
             // As if its node had been started once more, by somebody else.

@@ -142,16 +142,16 @@ public sealed class WatchTests
         Viewer<int> still = await ViewAsync(run, run.Client.Dial("a").WatchValueAsync());
         Viewer<DateTimeOffset> clock = await ViewAsync(run, run.Client.Dial("a").WatchTimeAsync());
         await run.WaitAsync(3);
-        GroupCore group = DialGroup(run);
-        (long last, GroupView view, int lines) = (group.Last.Value, group.View, run.Log.Count);
+        RingCore group = DialGroup(run);
+        (long last, GroupView view, int lines) = (group.Log.Replica.Last.Value, group.View, run.Log.Count);
         await run.WaitAsync(10);
-        Assert.True(group.IsQuiet);
+        Assert.True(group.Log.IsQuiet);
         Assert.Equal(view, group.View);
         await run.WaitAsync(50);
 
         Assert.Equal([0], still.Seen);
         Assert.InRange(clock.Seen.Count, 3, 4);
-        Assert.Equal((last, lines, 2), (group.Last.Value, run.Log.Count, Parked(run)));
+        Assert.Equal((last, lines, 2), (group.Log.Replica.Last.Value, run.Log.Count, Parked(run)));
     });
 
     [Fact]
@@ -191,7 +191,7 @@ public sealed class WatchTests
             Assert.Equal([0], (await ViewAsync(run, dial.WatchValueAsync())).Seen);
             process.Kill();
             await run.WaitAsync(3);
-            Assert.Equal((0, true), (Parked(run), DialGroup(run).Watches.IsEmpty));
+            Assert.Equal((0, true), (Parked(run), DialGroup(run).Reader.Watches.IsEmpty));
 
             async Task<string> RefusalAsync(IDial through) =>
                 Assert.IsType<DikeOverloadedException>((await ViewAsync(run, through.WatchValueAsync())).Error).Message;
@@ -303,5 +303,5 @@ public sealed class WatchTests
         return ring.Partitions[ring.PartitionOf("a")].Group;
     }
 
-    private static GroupCore DialGroup(DeployScript run) => run.Nodes[0].ReplicaOf(GroupOf(run, "Dial"))!;
+    private static RingCore DialGroup(DeployScript run) => run.Nodes[0].ReplicaOf(GroupOf(run, "Dial"))!;
 }

@@ -2,7 +2,7 @@ namespace Dike.Node.Groups;
 
 /// <summary>
 /// Forgets the callers that wait no more, wherever they wait. That takes a pass over all calls, so cancellations share one: it runs when they are
-/// a good part of those, or else at the next tick. Nothing replicated changes. Owned by the <see cref="GroupCore"/>.
+/// a good part of those, or else at the next tick. Nothing replicated changes. Owned by the <see cref="RingCore"/>.
 /// </summary>
 internal sealed class AbandonedCalls(PendingCommands commands, Reader reader, Responder responder)
 {

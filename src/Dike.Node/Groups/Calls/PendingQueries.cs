@@ -13,7 +13,7 @@ internal readonly record struct PendingQuery(CallTicket Ticket, Call Call, long 
 
 /// <summary>
 /// The linearizable queries that wait on this node: first for a slot through which they must see, then for that slot to be applied. Owned by the
-/// <see cref="GroupCore"/>; nothing of it is replicated.
+/// <see cref="RingCore"/>; nothing of it is replicated.
 /// </summary>
 internal sealed class PendingQueries
 {

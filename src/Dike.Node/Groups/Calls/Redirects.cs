@@ -5,7 +5,7 @@ namespace Dike.Node.Groups;
 
 /// <summary>
 /// Sends callers elsewhere whom this replica cannot answer any more: it does not lead, leads anew, or has proved to be broken. Whoever waits behind a command that may have
-/// a slot is told that its fate is unknown, never that it was not applied. Owned by the <see cref="GroupCore"/>.
+/// a slot is told that its fate is unknown, never that it was not applied. Owned by the <see cref="RingCore"/>.
 /// </summary>
 internal sealed class Redirects(PendingCommands commands, Responder responder, Reader reader, Leadership leadership)
 {

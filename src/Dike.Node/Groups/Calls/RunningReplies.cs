@@ -5,7 +5,7 @@ namespace Dike.Node.Groups;
 
 /// <summary>
 /// The delegates of <c>From</c> that this process runs, and the answers that depend on them. Not replicated: they end with the process.
-/// Owned by the <see cref="GroupCore"/>.
+/// Owned by the <see cref="RingCore"/>.
 /// </summary>
 internal sealed class RunningReplies
 {

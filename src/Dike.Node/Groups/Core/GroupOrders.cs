@@ -8,7 +8,7 @@ namespace Dike.Node.Groups;
 
 /// <summary>
 /// What an operator or the journal may order of one replica, and why it cannot be done where it cannot. An order that is taken has begun, and no more; what comes of it shows in the group.
-/// Called by the <see cref="GroupCore"/>.
+/// Called by the <see cref="LogCore"/>.
 /// </summary>
 internal sealed class GroupOrders(Replica replica, GroupMembers members, ApplyLoop loop, Proposer proposer, Leadership leadership, Progress progress, GroupSnapshots snapshots)
 {
@@ -128,9 +128,10 @@ internal sealed class GroupOrders(Replica replica, GroupMembers members, ApplyLo
 internal static class CommonOrders
 {
     /// <inheritdoc cref="GroupOrders.TakeSnapshot"/>
-    public static string? TakeSnapshot(this GroupCore core, bool isForced, Moment now, GroupOutputs outputs) =>
-        core.Obey(static (orders, forced, does) => orders.TakeSnapshot(forced, does), isForced, now, outputs);
+    public static string? TakeSnapshot(this RingCore core, bool isForced, Moment now, GroupOutputs outputs) =>
+        core.Log.Obey(static (orders, forced, does) => orders.TakeSnapshot(forced, does), isForced, now, outputs);
 
     /// <inheritdoc cref="GroupOrders.Transfer"/>
-    public static string? Transfer(this GroupCore core, string? node, Moment now, GroupOutputs outputs) => core.Obey(static (orders, to, does) => orders.Transfer(to, does), node, now, outputs);
+    public static string? Transfer(this RingCore core, string? node, Moment now, GroupOutputs outputs) =>
+        core.Log.Obey(static (orders, to, does) => orders.Transfer(to, does), node, now, outputs);
 }

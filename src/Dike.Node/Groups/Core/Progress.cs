@@ -7,7 +7,7 @@ using Dike.Paxos;
 namespace Dike.Node.Groups;
 
 /// <summary>
-/// What follows from a step of the replica, in the one order that is right: apply, answer, leadership, snapshots, reads. Called by the <see cref="GroupCore"/> after every
+/// What follows from a step of the replica, in the one order that is right: apply, answer, leadership, snapshots, reads. Called by the <see cref="LogCore"/> after every
 /// input; owns nothing but what it is doing.
 /// </summary>
 internal sealed class Progress(

@@ -1,6 +1,7 @@
 using Dike.Node.Groups.Snapshots;
 using Dike.Node.Groups.Timers;
 using Dike.Node.Groups.Transactions;
+using Dike.Node.Groups.Versions;
 using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
@@ -8,9 +9,9 @@ using Dike.Wire;
 namespace Dike.Node.Groups;
 
 /// <summary>What one group has for itself in its <see cref="LogCore"/>: the calls that wait, their admission, and its leader's jobs.</summary>
+/// <remarks>An input to a ring is a step of its log, and takes the outputs of the log.</remarks>
 internal sealed class RingCore
 {
-    private readonly LogCore _log;
     private readonly CallAdmission _admission;
     private readonly HostHold _hold;
     private readonly TicketLapseJob _tickets;
@@ -23,7 +24,7 @@ internal sealed class RingCore
     public RingCore(LogCore log, Proposer proposer, GroupOptions options, int lane)
     {
         (Replica replica, Leadership leadership, AppliedRing applier) = (log.Replica, log.Leadership, proposer.AppliedRing);
-        _log = log;
+        Log = log;
         AppliedRing = applier;
         Proposer = proposer;
         Options = options;
@@ -55,7 +56,16 @@ internal sealed class RingCore
         }
     }
 
+    public LogCore Log { get; }
+
     public AppliedRing AppliedRing { get; }
+
+    public GroupDescription Description => AppliedRing.Description;
+
+    /// <summary>The wire name of its machine.</summary>
+    public string Machine => AppliedRing.Contract.Name;
+
+    public bool IsLeader => Log.Leadership.IsLeader;
 
     public GroupOptions Options { get; }
 
@@ -112,17 +122,38 @@ internal sealed class RingCore
     public long? NextTimerDue =>
         AppliedRing.Outbox.Waits.Index?.Next is { } wait ? Math.Min(wait.Due, AppliedRing.Timers.NextDue ?? long.MaxValue) : AppliedRing.Timers.NextDue;
 
+    /// <summary>Whether a transaction is prepared here, or a command waits for a lock.</summary>
+    public bool HasOpenTransactions => !AppliedRing.Transactions.IsIdle;
+
+    /// <summary>Whether no command and no transaction of this ring is under way.</summary>
+    public bool IsDrained => Proposer.HasAllApplied && !HasOpenTransactions && Commands.Count == 0;
+
+    /// <summary>Whether the applied state holds all that was decided before this process started.</summary>
+    public bool HasCaughtUp => Log.Leadership.HasCaughtUp(AppliedRing.Applied);
+
+    /// <summary>What checkers read between turns.</summary>
+    public GroupView View => new(
+        AppliedRing.Chain.Value, Log.SteppedAtMs, Log.Replica.HoldsLease, Commands.Count, Reader.Waiting, Responder.Waiting,
+        AppliedRing.Sessions.Count, Log.Replica.Decided.Value - (Log.Replica.Snapshot?.Slot.Value ?? 0), Commands.Bytes,
+        Log.Snapshots.BlocksInMemory, Log.Snapshots.BytesAside, Log.Replica.RareBranches);
+
+    /// <inheritdoc cref="LeaderJob.FindWarning"/>
+    public string?[] FindWarnings(long utcTicks) => Array.ConvertAll(Proposer.Jobs, job => job.FindWarning(utcTicks));
+
     /// <summary>Its part of the log's outputs.</summary>
     public GroupOutputs Of(GroupOutputs outputs) => AppliedRing.Ring is { } ring ? outputs.Of(ring.Group) : outputs;
 
+    /// <summary>Lets it take part in the next turn of a shared log. Call it with each input.</summary>
     public void Wake() => _restsAfter = null;
 
     /// <summary>Ends a turn in which it has taken part.</summary>
     public void RestIfQuiet() => _restsAfter = AppliedRing.Ring is not null && Reader.Watches.IsEmpty && IsQuiet ? AppliedRing.States.Applying : null;
 
     /// <summary>Answers a call, lets it wait, or gathers it for the end of the turn.</summary>
-    public void Submit(CallTicket ticket, Call call, Moment now, GroupOutputs outputs, INodeAdmission? node)
+    public void Submit(CallTicket ticket, Call call, Moment now, GroupOutputs outputs, INodeAdmission? node = null)
     {
+        Log.Enter(now);
+        Log.Submitting = ticket;
         var incoming = new IncomingCall
         {
             Ticket = ticket,
@@ -135,10 +166,86 @@ internal sealed class RingCore
             Node = node,
         };
         _admission.Submit(ref incoming);
-        if (!call.IsQuery)
+        if (call.IsQuery)
+        {
+            Log.Progress.Absorb(now, outputs);
+        }
+        else
         {
             _hold.NoteCommand(incoming);
         }
+
+        Log.Submitting = null;
+        Log.Leave();
+    }
+
+    /// <summary>Forgets one caller, by the next tick at the latest. A command with a slot goes on.</summary>
+    public void Cancel(CallTicket ticket)
+    {
+        Log.Enter();
+        Abandoned.Cancel(ticket);
+        Log.Leave();
+    }
+
+    /// <summary>The delegate of a <c>From</c> has ended: <paramref name="value"/>, or the reason it failed.</summary>
+    public void ReplyComputed(CommandId commandId, ReadOnlyMemory<byte>? value, string? failure, GroupOutputs outputs)
+    {
+        Log.Enter();
+        Responder.End(commandId, value, failure, outputs);
+        Log.Leave();
+    }
+
+    /// <inheritdoc cref="LeaderJob.Answered"/>
+    public void CallEnded(GroupCall call, StoredResult result, long nowMs, GroupOutputs outputs)
+    {
+        Log.Enter();
+        foreach (LeaderJob job in Proposer.Jobs)
+        {
+            job.Answered(call, result, nowMs, Of(outputs));
+        }
+
+        Log.Leave();
+    }
+
+    /// <summary>One of <see cref="GroupOutputs.Attempts"/> has ended.</summary>
+    public void EffectEnded(WorkAttempt attempt, AttemptOutcome outcome, Moment now, GroupOutputs outputs)
+    {
+        Log.Enter();
+        foreach (LeaderJob job in Proposer.Jobs)
+        {
+            job.Ended(attempt, outcome, now, Of(outputs));
+        }
+
+        Log.Leave();
+    }
+
+    /// <summary>One of <see cref="GroupOutputs.Attempts"/> has a place, and waits until the log has counted it.</summary>
+    public void AttemptIsReady(EffectAttempt attempt, Moment now)
+    {
+        Log.Enter();
+        Outbox.Count(attempt, now);
+        Log.Leave();
+    }
+
+    /// <inheritdoc cref="Proposer.ProposeRestore"/>
+    public void ProposeRestore(RestoreStep step, Moment now, GroupOutputs outputs)
+    {
+        Log.Enter(now);
+        if (Log.Leadership.CanServe && !Log.IsHeld)
+        {
+            Proposer.ProposeRestore(step, now, outputs);
+        }
+
+        Log.Leave(now, outputs);
+    }
+
+    /// <summary>Which versions the builds of the members can apply; and the contracts of those that have others than this one.</summary>
+    public void MembersSupport(MemberVersions support, params BuildContracts[] others)
+    {
+        Log.Enter();
+        Proposer.Versions.Support = support;
+        Log.Own.Proposer.Revisions.OtherBuilds = others;
+        Log.Leave();
     }
 
     /// <summary>The replica has halted, or the ring has left its log: its jobs cancel their attempts.</summary>
@@ -148,53 +255,57 @@ internal sealed class RingCore
         AppliedRing.Telemetry?.Halt();
     }
 
-    /// <summary>The ring has left its log. Its callers are sent elsewhere.</summary>
+    /// <summary>The directory no longer has this ring in its shared log. Its callers are sent elsewhere, and it takes no more input.</summary>
     public void Dismiss(GroupOutputs outputs)
     {
+        Log.Enter();
+        Invariant.Require(this != Log.Own, "a log keeps its own group");
+        Log.Rings.Remove(this);
         IsDismissed = true;
         Split.Copy.End();
         Redirects.ReferAll(answered: [], submitting: null, outputs, told: []);
         Stop(outputs);
+        Log.Leave();
     }
 
     private LeaderJob[] ListJobs() =>
     [
         Transactions,
-        new RequestTimeoutJob(_log.Replica, AppliedRing, Proposer, Options),
-        new InboxJob(_log.Replica, AppliedRing, Proposer),
-        new TimerJob(_log.Replica, AppliedRing, Proposer, Options),
+        new RequestTimeoutJob(Log.Replica, AppliedRing, Proposer, Options),
+        new InboxJob(Log.Replica, AppliedRing, Proposer),
+        new TimerJob(Log.Replica, AppliedRing, Proposer, Options),
         Proposer.Signals,
         Outbox,
         Feed,
         SessionExpiry,
         _tickets,
-        new BackfillJob(_log.Replica, AppliedRing, Proposer, Options),
-        new ReleaseJob(_log.Replica, AppliedRing),
+        new BackfillJob(Log.Replica, AppliedRing, Proposer, Options),
+        new ReleaseJob(Log.Replica, AppliedRing),
         Drain,
         Split,
     ];
 
-    private CallAdmission MakeAdmission() => new(Commands, Responder, Reader, _log.Leadership)
+    private CallAdmission MakeAdmission() => new(Commands, Responder, Reader, Log.Leadership)
     {
         Clock = Proposer.Clock,
-        Deploy = _log.Deploy,
+        Deploy = Log.Deploy,
         Revisions = Proposer.Revisions,
         Signals = Proposer.Signals,
         Outbox = OutboxLimit,
-        Steps = new StepAdmission(_log.Rings),
+        Steps = new StepAdmission(Log.Rings),
         Transactions = Transactions,
         Split = Split,
     };
 
-    private SplitJob MakeSplit() => new(_log.Replica, AppliedRing, Proposer, Commands, Options)
+    private SplitJob MakeSplit() => new(Log.Replica, AppliedRing, Proposer, Commands, Options)
     {
         Drain = Drain,
         Outbox = Outbox,
         Transactions = Transactions,
-        Copy = new SplitCopy(_log.Replica, AppliedRing, _log.Snapshots, _log.Move, Options),
+        Copy = new SplitCopy(Log.Replica, AppliedRing, Log.Snapshots, Log.Move, Options),
     };
 
-    private Reader MakeReader(int lane) => new(_log.Replica, AppliedRing, _log.Leadership, Proposer.Clock)
+    private Reader MakeReader(int lane) => new(Log.Replica, AppliedRing, Log.Leadership, Proposer.Clock)
     {
         Lane = lane,
         Events = new EventReads(AppliedRing, Options.Cluster, Options.DurabilityOf(AppliedRing.Contract.Name)),

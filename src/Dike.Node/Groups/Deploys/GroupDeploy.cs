@@ -10,7 +10,7 @@ namespace Dike.Node.Groups;
 
 /// <summary>
 /// One replica's part in moving its group from build to build. Replicas of another build wait, and load snapshots. Once they are a majority,
-/// the leader copies its state to them, pauses for the rest, and logs the switch. Nothing here is replicated. Owned by the <see cref="GroupCore"/>.
+/// the leader copies its state to them, pauses for the rest, and logs the switch. Nothing here is replicated. Owned by the <see cref="LogCore"/>.
 /// </summary>
 #pragma warning disable CA1001 // A copy holds only subscriptions to the tables of its group, and goes with them.
 internal sealed class GroupDeploy

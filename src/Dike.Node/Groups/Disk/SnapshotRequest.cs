@@ -21,7 +21,7 @@ internal abstract record SnapshotRequest
     /// Does it, on any thread but the shard's: a disk that is busy with a large snapshot must not hold up commands, and in the time in which a large state is verified and built the node would send
     /// no heartbeat for any of its groups.
     /// </summary>
-    /// <returns>What the group is to be told with <see cref="GroupCore.SnapshotAnswered"/>; null if it does not wait.</returns>
+    /// <returns>What the group is to be told with <see cref="LogCore.SnapshotAnswered"/>; null if it does not wait.</returns>
     /// <exception cref="IOException">Something could not be written, for another reason than a full disk, or not be read.</exception>
     public abstract SnapshotAnswer? Run(GroupId group, ISnapshotStore store);
 }

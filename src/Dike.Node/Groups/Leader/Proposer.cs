@@ -9,7 +9,7 @@ namespace Dike.Node.Groups;
 
 /// <summary>
 /// Makes batches of what a turn gathered and gives them to the replica. Owns the log time of what it proposes, which never goes back. Called by the
-/// <see cref="GroupCore"/> at the end of a turn. A command that was handed to the replica has a slot and is never answered as not applied any more.
+/// <see cref="LogCore"/> at the end of a turn. A command that was handed to the replica has a slot and is never answered as not applied any more.
 /// </summary>
 /// <remarks>A hosted ring's has a <c>host</c>: that of the log's own group, which proposes the entries about the log.</remarks>
 internal sealed class Proposer(
@@ -45,7 +45,7 @@ internal sealed class Proposer(
     /// <summary>The slots to skip together with one. Only a leader asks, because its election may lengthen its log.</summary>
     public Func<Slot, IEnumerable<Slot>> RetriesOf { get; set; } = static _ => [];
 
-    /// <summary>Set once, by the <see cref="GroupCore"/>.</summary>
+    /// <summary>Set once, by the <see cref="RingCore"/>.</summary>
     public LeaderJob[] Jobs { get; set; } = [];
 
     /// <summary>The pace of the copy that this replica makes for a deploy or a split, or null.</summary>

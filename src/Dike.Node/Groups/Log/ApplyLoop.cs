@@ -10,7 +10,7 @@ namespace Dike.Node.Groups;
 
 /// <summary>
 /// Brings decided batches to the <see cref="AppliedRing"/>, as far as they may be applied: not while a mark is being written, not past a slot that kills the process, not
-/// under a version that this build lacks, and after an unclean start not before it is on disk. What may not be applied waits here; the replica goes on accepting and voting. Owned by the <see cref="GroupCore"/>.
+/// under a version that this build lacks, and after an unclean start not before it is on disk. What may not be applied waits here; the replica goes on accepting and voting. Owned by the <see cref="LogCore"/>.
 /// </summary>
 internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedRing applier, ApplyGuard guard, DivergenceWatch watch)
 {

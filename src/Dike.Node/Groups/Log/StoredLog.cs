@@ -9,7 +9,7 @@ internal delegate IReadOnlyList<EntryBatch> ReadEntries(Slot first, Slot last);
 
 /// <summary>
 /// The part of a replica's log whose payloads have left the memory. What comes back is held against the length and checksum that stayed, so no fault of a store can put other commands into the
-/// log. Owned by the <see cref="GroupCore"/>.
+/// log. Owned by the <see cref="LogCore"/>.
 /// </summary>
 /// <param name="replica">The replica.</param>
 /// <param name="options">Its limits.</param>

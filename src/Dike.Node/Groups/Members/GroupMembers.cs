@@ -7,7 +7,7 @@ namespace Dike.Node.Groups;
 
 /// <summary>
 /// Who belongs to a group now, as its own log says it, and who is about to: what the group's surroundings need to reach its replicas. Until the replica has
-/// learned anything, what it was opened with. Owned by the <see cref="GroupCore"/>.
+/// learned anything, what it was opened with. Owned by the <see cref="LogCore"/>.
 /// </summary>
 internal sealed class GroupMembers(Replica replica, GroupDescription description)
 {

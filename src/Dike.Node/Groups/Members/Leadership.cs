@@ -5,7 +5,7 @@ namespace Dike.Node.Groups;
 
 /// <summary>
 /// Who leads, as a group's callers need to know it: whether this replica does and in which ballot, where to send a caller otherwise, and whether this replica has
-/// caught up with a leader since it started. Called by the <see cref="GroupCore"/> after every step of the replica.
+/// caught up with a leader since it started. Called by the <see cref="LogCore"/> after every step of the replica.
 /// </summary>
 internal sealed class Leadership(Replica replica, GroupMembers members)
 {

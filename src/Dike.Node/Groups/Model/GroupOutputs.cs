@@ -56,7 +56,7 @@ internal sealed class GroupOutputs : ApplyOutputs
     /// <summary>Whether a step has left such work. It outlasts <see cref="Clear"/>.</summary>
     public bool NeedsShard { get => _log._needsShard; set => _log._needsShard = value; }
 
-    /// <summary>Whether a step cannot end without that work. Nothing may happen to the group before <see cref="GroupCore.Resume"/>.</summary>
+    /// <summary>Whether a step cannot end without that work. Nothing may happen to the group before <see cref="LogCore.Resume"/>.</summary>
     public bool IsSuspended { get => _log._isSuspended; set => _log._isSuspended = value; }
 
     /// <summary>Records, messages.</summary>
@@ -69,7 +69,7 @@ internal sealed class GroupOutputs : ApplyOutputs
     public List<(ReplicaId To, GroupMessage Message)> GroupSends { get; }
 
     /// <summary>
-    /// Marks to make durable, in this order, each replacing the one before; <see cref="ApplyMark.None"/> removes it. <see cref="GroupCore.MarkDurable"/> is told of every
+    /// Marks to make durable, in this order, each replacing the one before; <see cref="ApplyMark.None"/> removes it. <see cref="LogCore.MarkDurable"/> is told of every
     /// other. A stop of the node, clean or not, leaves the last one where it is.
     /// </summary>
     public List<ApplyMark> Marks { get; } = [];
@@ -86,7 +86,7 @@ internal sealed class GroupOutputs : ApplyOutputs
     /// <summary>What an operator should know of this group's snapshots, for the node's log.</summary>
     public List<string> SnapshotNotices { get; }
 
-    /// <summary>What is to be said to other groups. <see cref="GroupCore.CallEnded"/> is told of each.</summary>
+    /// <summary>What is to be said to other groups. <see cref="RingCore.CallEnded"/> is told of each.</summary>
     public List<GroupCall> Calls { get; } = [];
 
     public List<WorkAttempt> Attempts { get; } = [];

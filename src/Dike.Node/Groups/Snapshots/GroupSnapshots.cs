@@ -11,7 +11,7 @@ namespace Dike.Node.Groups.Snapshots;
 /// <summary>
 /// The snapshots of one replica: takes them at their slots, has them made durable, has the log cut behind them, gives blocks to others, fetches and installs what this
 /// replica lacks. One is on its way to the store at a time, and none is sent there before the log says that the last one stands: the store keeps two, so the one that
-/// the log starts behind is always there. Owned by the <see cref="GroupCore"/>.
+/// the log starts behind is always there. Owned by the <see cref="LogCore"/>.
 /// </summary>
 internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotInfo? recovered, GroupId group, MachineType type, GroupOptions options)
     : IApplySnapshots

@@ -4,7 +4,7 @@ using Dike.Paxos;
 namespace Dike.Node.Shards;
 
 /// <summary>Passes one group between the node's loop and its apply shard. Exactly one of the two has the core at any time.</summary>
-internal sealed class GroupLoan(ApplyShard shard, GroupCore core, GroupOutputs outputs)
+internal sealed class GroupLoan(ApplyShard shard, RingCore core, GroupOutputs outputs)
 {
     private Slot _applied;
     private FollowerPace _pace;
@@ -20,7 +20,7 @@ internal sealed class GroupLoan(ApplyShard shard, GroupCore core, GroupOutputs o
     public bool IsOut { get; private set; }
 
     /// <summary>A step that the shard must run before any other. Without one, the shard ends the group's turn.</summary>
-    public Action<GroupCore, Moment, GroupOutputs>? Step { get; set; }
+    public Action<RingCore, Moment, GroupOutputs>? Step { get; set; }
 
     /// <summary>What arrived while the group was busy, in order.</summary>
     public List<HeldInput> Held { get; set; } = [];
@@ -29,13 +29,13 @@ internal sealed class GroupLoan(ApplyShard shard, GroupCore core, GroupOutputs o
 
     /// <summary>Whether the next round can do without the group. Its next step puts it in line again.</summary>
     public bool CanWait(long? vote, long nowMs) =>
-        Step is null && core.IsPassiveFollower && _pace.CanWait(core.Decided, core.Applied, vote, nowMs);
+        Step is null && core.Log.IsPassiveFollower && _pace.CanWait(core.Log.Replica.Decided, core.AppliedRing.Applied, vote, nowMs);
 
     public void EndWait() => _pace.IsOverdue = true;
 
     public void Lend(bool runsTimers)
     {
-        _applied = core.Applied;
+        _applied = core.AppliedRing.Applied;
         _runsTimers = runsTimers;
         IsOut = true;
     }
@@ -53,10 +53,10 @@ internal sealed class GroupLoan(ApplyShard shard, GroupCore core, GroupOutputs o
             }
             else
             {
-                core.EndTurn(now, outputs, _runsTimers);
+                core.Log.EndTurn(now, outputs, _runsTimers);
             }
 
-            _pace.OnApplied(core.Applied.Value - _applied.Value, shard.Running.PreciseNow - start);
+            _pace.OnApplied(core.AppliedRing.Applied.Value - _applied.Value, shard.Running.PreciseNow - start);
         }
 #pragma warning disable CA1031 // The loop treats it like a failure of one of its own steps.
         catch (Exception error)

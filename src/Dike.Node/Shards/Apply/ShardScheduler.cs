@@ -142,7 +142,7 @@ internal sealed class ShardScheduler(ShardSetup setup, GroupTable groups, NodeCo
         foreach (GroupHost host in shard.Lent)
         {
             host.TakeBack();
-            groups.CountApplied(host.Core.Applied.Value - host.AppliedWhenLent.Value);
+            groups.CountApplied(host.Core.AppliedRing.Applied.Value - host.AppliedWhenLent.Value);
         }
     }
 

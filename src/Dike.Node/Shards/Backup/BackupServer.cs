@@ -167,7 +167,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
             return null;
         }
 
-        if (host is not { IsHalted: false, IsBlocked: false, Core: { IsLeader: true, Deploy.IsWaiting: false } core })
+        if (host is not { IsHalted: false, IsBlocked: false, Core: { IsLeader: true, Log.Deploy.IsWaiting: false } core })
         {
             return Answer.NotLeader(request.Ticket, null);
         }
@@ -185,14 +185,14 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
             return Answer.NoQuorum(request.Ticket, core.AppliedRing.ClosedReason);
         }
 
-        Slot through = request.Through ??= core.Last;
-        bool isApplied = core.Applied >= through;
+        Slot through = request.Through ??= core.Log.Replica.Last;
+        bool isApplied = core.AppliedRing.Applied >= through;
         return request.Call.Action switch
         {
             BackupAction.Rings =>
                 routes.Version > 0 ? request.Done(Payloads.Encode(new Routes(0, routes).Write)) : null,
             BackupAction.Fence when isApplied && BackupFences.IsDrained(core.AppliedRing.Transactions, request.Scope) =>
-                request.Done(request.Call.Payload) with { Slot = core.Applied.Value },
+                request.Done(request.Call.Payload) with { Slot = core.AppliedRing.Applied.Value },
             BackupAction.Fence when Fences.Holds(request.Call.Group, nowMs) => null,
             BackupAction.Fence when request.Scope is { AsParticipant: true } => request.Interrupted(
                 "it does not know the outcome of a transaction; 'dike transactions' names the coordinator. Recover that, or leave this ring out"),
@@ -201,7 +201,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
             BackupAction.Capture when core.AppliedRing.IsClosed => request.Failed(RestoreTable.ClosedReason),
             BackupAction.Capture => Capture(request, host, nowMs),
             BackupAction.Unfence => Unfence(request, core.AppliedRing.Transactions, core.AppliedRing.Outbox),
-            _ when isApplied && !core.AppliedRing.IsClosed && core.OutputGate?.Passes(through) == false => null,
+            _ when isApplied && !core.AppliedRing.IsClosed && core.Log.OutputGate?.Passes(through) == false => null,
             _ => isApplied ? Status(request, core.AppliedRing) : null,
         };
     }

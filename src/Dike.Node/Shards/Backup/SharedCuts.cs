@@ -20,10 +20,10 @@ internal sealed class SharedCuts
         if (cut is null)
         {
             _cuts.RemoveRange(0, Math.Max(0, _cuts.Count + 1 - MostCuts));
-            _cuts.Add(cut = new Cut(backup, ring.Log, ring.Core.LeadsIn));
+            _cuts.Add(cut = new Cut(backup, ring.Log, ring.Core.Log.LeadsIn));
         }
 
-        if (!cut.IsTaken && cut.Ballot == ring.Core.LeadsIn)
+        if (!cut.IsTaken && cut.Ballot == ring.Core.Log.LeadsIn)
         {
             cut.Rings.Add(ring);
         }
@@ -32,7 +32,7 @@ internal sealed class SharedCuts
     /// <returns>The rings to capture now, which are none after the first time. Null if another leader may have fenced some.</returns>
     public GroupHost[]? Take(ulong backup, GroupHost ring)
     {
-        if (Find(backup, ring) is not { } cut || cut.Ballot != ring.Core.LeadsIn || !cut.Rings.Contains(ring))
+        if (Find(backup, ring) is not { } cut || cut.Ballot != ring.Core.Log.LeadsIn || !cut.Rings.Contains(ring))
         {
             return null;
         }

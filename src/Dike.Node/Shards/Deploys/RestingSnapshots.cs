@@ -73,9 +73,9 @@ internal sealed class RestingSnapshots(ShardSetup setup, GroupTable groups)
     private static bool Save(GroupHost host, in Moment now)
     {
         // One that is writing needs no step, and a turn must not cost a step of each.
-        if (!host.IsBusy && !host.Core.Resting.IsWriting)
+        if (!host.IsBusy && !host.Core.Log.Resting.IsWriting)
         {
-            host.Step(static (core, _, moment, outputs) => core.Resting.Stop(moment.MonotonicMs, outputs), 0, now);
+            host.Step(static (core, _, moment, outputs) => core.Log.Resting.Stop(moment.MonotonicMs, outputs), 0, now);
         }
 
         return IsDone(host);
@@ -85,15 +85,15 @@ internal sealed class RestingSnapshots(ShardSetup setup, GroupTable groups)
 
     private void Look(GroupHost host, in Moment now)
     {
-        RestingSnapshot resting = host.Core.Resting;
-        if (host.Core.OwesRevision)
+        RestingSnapshot resting = host.Core.Log.Resting;
+        if (host.Core.Log.OwesRevision)
         {
             host.Touch();
         }
         else if (setup.SavesAtRest && resting.IsDue(now.MonotonicMs) && resting.Bytes <= MostBytes && _budget > 0 && setup.Store.Shortage is null)
         {
             _budget -= Math.Max(BytesPerTick, resting.Bytes);
-            host.Step(static (core, _, _, outputs) => core.Resting.Take(outputs), 0, now);
+            host.Step(static (core, _, _, outputs) => core.Log.Resting.Take(outputs), 0, now);
         }
     }
 }

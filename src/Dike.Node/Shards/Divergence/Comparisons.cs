@@ -33,11 +33,11 @@ internal sealed class Comparisons(NodePlaces places, int self, List<PeerOutbox> 
         // The number only has to differ from those of other comparisons of the group, on whichever node they were begun.
         ulong checkId = now.Entropy ^ ((ulong)request.Correlation << 16) ^ (ulong)request.Group;
         bool isLeader = false;
-        host.Step((core, id, _, _) => isLeader = core.RequestStateCheck(id), checkId, now);
+        host.Step((core, id, _, _) => isLeader = core.Log.RequestStateCheck(id), checkId, now);
         if (isLeader)
         {
-            (ConfigurationId, Ballot?) epoch = (host.Core.Members.Configuration, host.Core.LeadsIn);
-            GroupDescription group = host.Description with { Members = [.. host.Core.Members.Current.Select(GroupMember.Of)] };
+            (ConfigurationId, Ballot?) epoch = (host.Core.Log.Members.Configuration, host.Core.Log.LeadsIn);
+            GroupDescription group = host.Description with { Members = [.. host.Core.Log.Members.Current.Select(GroupMember.Of)] };
             _open.Add(new ReplicaComparison(checkId, group, sink, request, now.MonotonicMs)
             {
                 Log = host.Log,
@@ -46,7 +46,7 @@ internal sealed class Comparisons(NodePlaces places, int self, List<PeerOutbox> 
         }
         else
         {
-            sink.Answer(new ReplicasCompared(request.Correlation, CallStatus.NotLeader, host.Core.LeaderNode ?? "", []));
+            sink.Answer(new ReplicasCompared(request.Correlation, CallStatus.NotLeader, host.Core.Log.Leadership.LeaderNode ?? "", []));
         }
     }
 
@@ -77,7 +77,7 @@ internal sealed class Comparisons(NodePlaces places, int self, List<PeerOutbox> 
     /// <summary>Answers another member's question if this replica has applied the slot; otherwise it will ask again.</summary>
     public void Reply(int member, StateCheckQuestion question, GroupHost? host)
     {
-        if (host is { IsHalted: false } && host.Core.FindStateCheck(question.CheckId) is { } found)
+        if (host is { IsHalted: false } && host.Core.AppliedRing.Checks.Find(question.CheckId) is { } found)
         {
             var answer = new StateCheckAnswer(question.Group, question.CheckId, found.Slot, found.StateHash);
             outboxes[member].Send(FrameKind.StateCheck, answer.Write);

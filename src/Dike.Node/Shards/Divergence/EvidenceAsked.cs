@@ -30,7 +30,7 @@ internal sealed record EvidenceAsked(IAnswerSink Sink, ReadEvidence Question) : 
             host.WhenFree(_ => Send(value), now);
         }
 
-        ReadOnlyMemory<byte> Read(GroupCore core) => core.AppliedRing.Evidence.Read(Question.Key, Question.Offset, maxBytes);
+        ReadOnlyMemory<byte> Read(RingCore core) => core.AppliedRing.Evidence.Read(Question.Key, Question.Offset, maxBytes);
     }
 
     public void Send(ReadOnlyMemory<byte> value) =>

@@ -121,7 +121,7 @@ internal sealed class Checkpoints(ShardSetup setup, GroupTable groups)
         var checkpoint = (CheckpointWrite)all.Write;
 
         // What the store does not give back stays where it is, for the next start to judge.
-        bool isThere = host.Core.Log.TryRecall([.. checkpoint.State.Log], out ImmutableArray<EntryBatch> log, out _);
+        bool isThere = host.Core.Log.Stored.TryRecall([.. checkpoint.State.Log], out ImmutableArray<EntryBatch> log, out _);
         records.Add(all with { Write = checkpoint with { State = checkpoint.State with { Log = isThere ? [.. log] : [] } } });
         return LogRecordCodec.Measure(records[^1]);
     }
@@ -188,10 +188,10 @@ internal sealed class Checkpoints(ShardSetup setup, GroupTable groups)
             return Math.Min(setup.GroupOptions.MaxCheckpointLogBytes, host.Summary.LogBytesInMemory);
         }
 
-        long most = Math.Min(setup.GroupOptions.MaxCheckpointLogBytes, Math.Max(Share, host.Core.Snapshot?.Bytes ?? 0));
+        long most = Math.Min(setup.GroupOptions.MaxCheckpointLogBytes, Math.Max(Share, host.Core.Log.Replica.Snapshot?.Bytes ?? 0));
         (host.OwesCheckpoint, host.OwedLogBytes) = (true, most);
         host.Touch();
-        CheckpointWrite checkpoint = host.Core.Checkpoint(most);
+        CheckpointWrite checkpoint = host.Core.Log.Replica.Checkpoint(most);
         if (!checkpoint.IsWhole)
         {
             // The snapshot is followed by a checkpoint of its own. Where none can be taken now, the journal asks again. Another replica that needs the log must do without it only if the node would end otherwise.

@@ -12,7 +12,7 @@ namespace Dike.Node.Shards;
 /// </summary>
 internal sealed class GroupRecords
 {
-    private readonly GroupCore _core;
+    private readonly RingCore _core;
     private readonly Durability _durability;
     private readonly EntriesInMemory? _entries;
     private bool _saysDoubt;
@@ -25,7 +25,7 @@ internal sealed class GroupRecords
     /// <param name="core">The group.</param>
     /// <param name="durability">How its entries are kept.</param>
     /// <param name="recovered">What the journal holds of it.</param>
-    public GroupRecords(GroupCore core, Durability durability, RecoveredState recovered)
+    public GroupRecords(RingCore core, Durability durability, RecoveredState recovered)
     {
         _core = core;
         _durability = durability;
@@ -40,7 +40,7 @@ internal sealed class GroupRecords
     public long Synced { get; private set; }
 
     /// <summary>Whether the journal was given all that the replica has written, and the replica can read all of it.</summary>
-    public bool HoldAll => _core.Checkpoint(long.MaxValue) is { IsWhole: true } all && all.Number == _taken;
+    public bool HoldAll => _core.Log.Replica.Checkpoint(long.MaxValue) is { IsWhole: true } all && all.Number == _taken;
 
     private GroupId Group => _core.Description.Group;
 
@@ -86,7 +86,7 @@ internal sealed class GroupRecords
 
         bool isAwaited = _awaited > _taken;
         _taken = _seen;
-        if (Waits ? _saysDoubt && !_core.Checkpoint(0).State.IsInDoubt : !_isMarked)
+        if (Waits ? _saysDoubt && !_core.Log.Replica.Checkpoint(0).State.IsInDoubt : !_isMarked)
         {
             // That it does not wait from now on; or, after it did not, that all it may have forgotten is here again.
             _isMarked = true;
@@ -113,7 +113,7 @@ internal sealed class GroupRecords
         Invariant.Require(_taken == _seen, $"ends with {_seen - _taken} writes that nobody took");
         if (_saysDoubt)
         {
-            CheckpointWrite known = _core.Checkpoint(_entries is null ? 0 : long.MaxValue);
+            CheckpointWrite known = _core.Log.Replica.Checkpoint(_entries is null ? 0 : long.MaxValue);
             if (_entries is null)
             {
                 records.Add(new LogRecord(Group, known));
@@ -131,7 +131,7 @@ internal sealed class GroupRecords
 
     private LogRecord Checkpoint(long logBytes, bool mayForget)
     {
-        CheckpointWrite known = _core.Checkpoint(_entries is null ? logBytes : 0);
+        CheckpointWrite known = _core.Log.Replica.Checkpoint(_entries is null ? logBytes : 0);
         _saysDoubt = known.State.IsInDoubt || mayForget;
         CheckpointWrite held = _entries?.Checkpoint(known, logBytes) ?? known;
         return new LogRecord(Group, held with { State = held.State with { IsInDoubt = _saysDoubt } });

@@ -96,7 +96,8 @@ internal sealed class RecentEntries(ShardSetup setup, GroupTable groups, TurnJou
     }
 
     /// <summary>Where entries stay in memory the store has none to give back.</summary>
-    private static bool IsLong(GroupHost host) => host.Core.Log.BytesInMemory > host.Core.Log.LeastBytes && !host.IsHalted && host.Records.Durability != Durability.Memory;
+    private static bool IsLong(GroupHost host) =>
+        host.Core.Log.Stored.BytesInMemory > host.Core.Log.Stored.LeastBytes && !host.IsHalted && host.Records.Durability != Durability.Memory;
 
     private static Func<ShardInput> ReadOf(StoredLog log, PeerOutbox outbox, IPeerLink link, PeerEnvelope envelope) => () =>
     {
@@ -109,7 +110,7 @@ internal sealed class RecentEntries(ShardSetup setup, GroupTable groups, TurnJou
         _isReleasing = false;
         foreach ((GroupHost host, Slot applied) in logs.Where(static log => !log.Host.IsHalted && !log.Host.IsBlocked))
         {
-            host.WhenFree(_ => host.Core.Log.Release(applied, setup.RecentLogBytes / logs.Length), default);
+            host.WhenFree(_ => host.Core.Log.Stored.Release(applied, setup.RecentLogBytes / logs.Length), default);
         }
     }
 }

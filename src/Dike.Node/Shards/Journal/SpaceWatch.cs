@@ -73,7 +73,7 @@ internal sealed class SpaceWatch(ShardSetup setup, NodePlaces places, NodeCore n
             return new Shortage($"Node '{setup.Identity.Name}' takes no commands. {Reason} Queries are answered.", hasQuorum);
         }
 
-        string full = string.Join(", ", host.Core.Members.Current.Where(member => IsFull(member)).Select(member => member.Node));
+        string full = string.Join(", ", host.Core.Log.Members.Current.Where(member => IsFull(member)).Select(member => member.Node));
         return new Shortage($"No space is left on the disks of {full}, so commands are refused until there is some. Queries are answered.", hasQuorum);
     }
 
@@ -100,12 +100,12 @@ internal sealed class SpaceWatch(ShardSetup setup, NodePlaces places, NodeCore n
     private bool HasQuorumWithSpace(GroupHost host)
     {
         int count = 0;
-        foreach (Member member in host.Core.Members.Current)
+        foreach (Member member in host.Core.Log.Members.Current)
         {
             count += IsFull(member) ? 0 : 1;
         }
 
-        return count >= Quorum.Of(host.Core.Members.Current.Length);
+        return count >= Quorum.Of(host.Core.Log.Members.Current.Length);
     }
 
     private bool IsAnyOtherFull()

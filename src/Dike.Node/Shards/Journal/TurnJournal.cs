@@ -47,10 +47,10 @@ internal sealed class TurnJournal(ILogStore store, long holdMs, string node)
             GroupHost host = groups[index];
             while (!host.IsHalted && !host.IsBusy && host.Records.TryCount(host.Outputs.Paxos.Writes, out long number))
             {
-                host.Step(static (core, synced, moment, outputs) => core.Synced(synced, moment, outputs), number, now);
+                host.Step(static (core, synced, moment, outputs) => core.Log.Synced(synced, moment, outputs), number, now);
 
                 // A timer may set one that is due at once: run here, that would go on without end.
-                host.Step(static (core, _, moment, outputs) => core.EndTurn(moment, outputs, runsTimers: false), 0, now);
+                host.Step(static (core, _, moment, outputs) => core.Log.EndTurn(moment, outputs, runsTimers: false), 0, now);
             }
         }
     }
@@ -101,7 +101,7 @@ internal sealed class TurnJournal(ILogStore store, long holdMs, string node)
         while (_barrier.TryRelease(position, out GroupHost host, out long number))
         {
             host.Records.NoteSynced(number);
-            host.Step(static (core, synced, moment, outputs) => core.Synced(synced, moment, outputs), number, now);
+            host.Step(static (core, synced, moment, outputs) => core.Log.Synced(synced, moment, outputs), number, now);
         }
     }
 

@@ -79,7 +79,7 @@ internal sealed class MemoryGuard(ShardSetup setup, GroupTable groups, NodeContr
         }
 
         (string node, MemoryPressure worst) = ("", MemoryPressure.None);
-        foreach (Member member in host.Core.Members.Current)
+        foreach (Member member in host.Core.Log.Members.Current)
         {
             if (control.Places.IndexOf(member.Node) is >= 0 and int place && PressureAt(place) > worst)
             {

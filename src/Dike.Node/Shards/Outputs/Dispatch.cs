@@ -28,7 +28,7 @@ internal sealed class Dispatch(
         {
             host.ReleaseSends(outboxes, recent);
             host.SendNow(outboxes, recent);
-            if (host is { IsHalted: false, Core.OutputGate: { } gate })
+            if (host is { IsHalted: false, Core.Log.OutputGate: { } gate })
             {
                 gate.Filter(host.Outputs);
             }

@@ -80,7 +80,8 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
         _marks.Update(host);
         foreach (SnapshotRequest request in outputs.SnapshotRequests)
         {
-            bool isUrgent = host.Core.Deploy is { IsPaused: true } or { Status.Stage: DeployStage.Switching } || host.Core.OutputGate is not null
+            bool isUrgent = host.Core.Log.Deploy is { IsPaused: true } or { Status.Stage: DeployStage.Switching }
+                || host.Core.Log.OutputGate is not null
                 || host.Core.AppliedRing.Tables.All.Any(static table => table.Seal is not null);
             setup.Snapshots.Run(host.Description.Group, isUrgent ? request with { IsUrgent = true } : request);
         }
@@ -96,10 +97,11 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
         if (outputs.Paxos.IsLossyRestart)
         {
             NodeMetrics.LossyRestarts.Add(1, NodeMetrics.Node(setup.Identity.Name));
-            NodeLog.LossyRestart(setup.Logger, setup.Identity.Name, host.Description.Group.Value, host.Description.Ring, host.Description.Partition, host.Core.Decided.Value);
+            NodeLog.LossyRestart(setup.Logger, setup.Identity.Name, host.Description.Group.Value, host.Description.Ring, host.Description.Partition,
+                host.Core.Log.Replica.Decided.Value);
         }
 
-        host.SnapshotFailure = host.Core.SnapshotFailure?.Text;
+        host.SnapshotFailure = host.Core.Log.Snapshots.Failure?.Text;
         Log(host, outputs);
         LogDeploy(host, outputs.Switch);
     }
@@ -127,12 +129,12 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
             DeployLog.DropsCalls(setup.Logger, node, group.Ring, group.Partition, host.Outputs.DroppedCalls);
         }
 
-        if (host.Core.Deploy.Status is { Stage: DeployStage.Refused } refusal && refusal != host.Deploy)
+        if (host.Core.Log.Deploy.Status is { Stage: DeployStage.Refused } refusal && refusal != host.Deploy)
         {
             DeployLog.Refused(setup.Logger, node, group.Ring, group.Partition, refusal.Text);
         }
 
-        host.Deploy = host.Core.Deploy.Status;
+        host.Deploy = host.Core.Log.Deploy.Status;
     }
 
     private void LogWork(GroupHost host, GroupOutputs outputs)
@@ -166,7 +168,7 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
             NodeLog.SlotQuarantined(setup.Logger, setup.Identity.Name, host.Description.Group.Value, host.Description.Ring, host.Description.Partition, reason);
         }
 
-        if (host.Core.StalledReason is { } lack && _stalled.Add(host.Description.Group))
+        if (host.Core.Log.Loop.StalledReason is { } lack && _stalled.Add(host.Description.Group))
         {
             setup.OnStalled(lack);
             NodeLog.ReplicaStalled(setup.Logger, setup.Identity.Name, host.Description.Group.Value, host.Description.Ring, host.Description.Partition, lack);
@@ -179,7 +181,8 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
 
         foreach (Difference difference in outputs.Differences)
         {
-            string node = host.Core.Members.Current.Where(member => member.Id == difference.Member).Select(member => member.Node).FirstOrDefault("none any more");
+            string node = host.Core.Log.Members.Current.Where(member => member.Id == difference.Member).Select(member => member.Node)
+                .FirstOrDefault("none any more");
             if (difference.IsOutvoted)
             {
                 NodeLog.MemberDiffers(setup.Logger, setup.Identity.Name, host.Description.Group.Value, difference.Member.Value, node, difference.Evidence);
@@ -196,7 +199,7 @@ internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
     {
         if (setup.Logger.IsEnabled(LogLevel.Debug))
         {
-            GroupMembers members = host.Core.Members;
+            GroupMembers members = host.Core.Log.Members;
             string names = string.Join(", ", members.Current.Select(member => $"{member.Node} ({member.Id})"));
             NodeLog.MembersChanged(setup.Logger, setup.Identity.Name, host.Description.Group.Value, members.Configuration.Value, names, members.Here.Id.Value, members.Role);
         }

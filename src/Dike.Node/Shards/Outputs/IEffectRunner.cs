@@ -14,10 +14,10 @@ internal interface IEffectRunner
 
 internal sealed record AttemptIsReady(GroupId Group, EffectAttempt Attempt) : GroupInput(Group)
 {
-    public override void GiveTo(GroupCore core, Moment now, GroupOutputs outputs) => core.AttemptIsReady(Attempt, now);
+    public override void GiveTo(RingCore core, Moment now, GroupOutputs outputs) => core.AttemptIsReady(Attempt, now);
 }
 
 internal sealed record EffectEnded(GroupId Group, WorkAttempt Attempt, AttemptOutcome Outcome) : GroupInput(Group)
 {
-    public override void GiveTo(GroupCore core, Moment now, GroupOutputs outputs) => core.EffectEnded(Attempt, Outcome, now, outputs);
+    public override void GiveTo(RingCore core, Moment now, GroupOutputs outputs) => core.EffectEnded(Attempt, Outcome, now, outputs);
 }

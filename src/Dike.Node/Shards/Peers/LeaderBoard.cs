@@ -34,7 +34,7 @@ internal sealed class LeaderBoard(ShardSetup setup, NodePlaces places, int self,
         foreach (GroupHost host in touched)
         {
             int group = Number(host);
-            string? leader = host.IsHalted || host.Core.Members.Role != ReplicaRole.Voter ? null : host.Core.LeaderNode;
+            string? leader = host.IsHalted || host.Core.Log.Members.Role != ReplicaRole.Voter ? null : host.Core.Log.Leadership.LeaderNode;
             if (leader != _leaders.GetValueOrDefault(group))
             {
                 _isChanged = true;
@@ -70,7 +70,7 @@ internal sealed class LeaderBoard(ShardSetup setup, NodePlaces places, int self,
     public RoutingTable MakeRoutes(GroupTable groups, ClusterMap? map)
     {
         DirectoryLeader = LeaderOf(GroupId.Directory.Value);
-        DirectoryMachine? machine = map?.Directory ?? groups.Directory?.Core.Peek("") as DirectoryMachine;
+        DirectoryMachine? machine = map?.Directory ?? groups.Directory?.Core.AppliedRing.States.Find("") as DirectoryMachine;
         return RoutingTables.Make(machine, _isComplete, places.Names, setup.AddressOf, LeaderOf, group =>
             map?.Find(group) is { } placed && placed.Configuration >= (groups.Find(group)?.Summary.Configuration.Value ?? 0)
                 ? placed.Nodes()

@@ -82,12 +82,12 @@ internal sealed class NodeSide
     public Moment Begin(in Moment now)
     {
         StartedAtMs ??= now.MonotonicMs;
-        _setup.Features.Applied(_groups.Directory?.Core.Version.Number ?? 0);
+        _setup.Features.Applied(_groups.Directory?.Core.AppliedRing.Version.Number ?? 0);
         Core.ObserveClocks(now, _outputs);
         Moment shared = now with { UtcTicks = _time.Advance(now, Core.ClusterTicks(now.UtcTicks, now.MonotonicMs)) };
         if (_outputs.ClockJumped)
         {
-            _groups.StepAll(static (core, _, _, _) => core.DropLeases(), 0, shared);
+            _groups.StepAll(static (core, _, _, _) => core.Log.DropLeases(), 0, shared);
         }
 
         if (_setup.Features.FollowWait(now.UtcTicks))
@@ -220,16 +220,16 @@ internal sealed class NodeSide
     {
         if (host.Description.Group == GroupId.Directory)
         {
-            _setup.Features.Applied(host.Core.Version.Number);
-            _setup.OnMembersDecided(host.Core.Members.Configuration, host.Core.Members.Current);
+            _setup.Features.Applied(host.Core.AppliedRing.Version.Number);
+            _setup.OnMembersDecided(host.Core.Log.Members.Configuration, host.Core.Log.Members.Current);
             _mayBeSuperseded = true;
         }
 
-        Core.Logged(Math.Max(host.Core.LogTime, host.Core.RecoveredLogTime), now.MonotonicMs);
+        Core.Logged(Math.Max(host.Core.AppliedRing.LogTime, host.Core.Log.RecoveredLogTime), now.MonotonicMs);
         _briefing.TellAll(host, now);
         PeerBriefing.TellSuperseded(host, _setup.Superseded(), now);
         _briefing.TellVersions(host, now);
-        host.Step(static (core, mayLead, moment, outputs) => core.SetMayLead(mayLead, moment, outputs), _mayLead, now);
+        host.Step(static (core, mayLead, moment, outputs) => core.Log.SetMayLead(mayLead, moment, outputs), _mayLead, now);
     }
 
     /// <summary>Tells a group about one node, because it has just met a replica there.</summary>
@@ -273,7 +273,7 @@ internal sealed class NodeSide
         if (mayLead != _mayLead)
         {
             _mayLead = mayLead;
-            _groups.StepAll(static (core, may, moment, outputs) => core.SetMayLead(may, moment, outputs), mayLead, now);
+            _groups.StepAll(static (core, may, moment, outputs) => core.Log.SetMayLead(may, moment, outputs), mayLead, now);
         }
     }
 

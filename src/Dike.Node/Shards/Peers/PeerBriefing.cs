@@ -62,17 +62,17 @@ internal sealed class PeerBriefing(NodePlaces places, int self, NodeCore node, F
     {
         if (linked != 0)
         {
-            host.Step(static (core, at, _, _) => core.Members.Keeper.NodeIs(at.name, at.linked), (name, linked), now);
+            host.Step(static (core, at, _, _) => core.Log.Members.Keeper.NodeIs(at.name, at.linked), (name, linked), now);
         }
 
-        foreach (Member member in host.Core.Members.Current)
+        foreach (Member member in host.Core.Log.Members.Current)
         {
-            if (member.Node == name && member.Id != host.Core.Members.Here.Id)
+            if (member.Node == name && member.Id != host.Core.Log.Members.Here.Id)
             {
                 bool isThere = isUp && (member.Incarnation == linked || member.Incarnation == 0);
                 bool isQuorumConnected = isThere && node.ViewOf(place).ReachesQuorumOf(MaskOf(host));
                 host.Step(
-                    static (core, peer, moment, outputs) => core.PeerChanged(peer.Id, peer.isThere, peer.isQuorumConnected, moment, outputs),
+                    static (core, peer, moment, outputs) => core.Log.PeerChanged(peer.Id, peer.isThere, peer.isQuorumConnected, moment, outputs),
                     (member.Id, isThere, isQuorumConnected),
                     now);
             }
@@ -80,7 +80,8 @@ internal sealed class PeerBriefing(NodePlaces places, int self, NodeCore node, F
 
         foreach (ReplicaId other in host.OthersAt(place))
         {
-            host.Step(static (core, peer, moment, outputs) => core.PeerChanged(peer.other, peer.isUp, false, moment, outputs), (other, isUp), now);
+            host.Step(
+                static (core, peer, moment, outputs) => core.Log.PeerChanged(peer.other, peer.isUp, false, moment, outputs), (other, isUp), now);
         }
     }
 
@@ -111,12 +112,14 @@ internal sealed class PeerBriefing(NodePlaces places, int self, NodeCore node, F
             return;
         }
 
-        foreach (Member member in host.Core.Members.Current)
+        foreach (Member member in host.Core.Log.Members.Current)
         {
-            if (member.Incarnation != ClusterMembership.Nobody && member.Id != host.Core.Members.Here.Id && superseded.Contains(member.Incarnation))
+            if (member.Incarnation != ClusterMembership.Nobody && member.Id != host.Core.Log.Members.Here.Id
+                && superseded.Contains(member.Incarnation))
             {
                 host.Step(
-                    static (core, gone, moment, outputs) => core.Obey(static (orders, id, does) => orders.GiveUp(id, does), gone, moment, outputs), member.Id, now);
+                    static (core, gone, moment, outputs) =>
+                        core.Log.Obey(static (orders, id, does) => orders.GiveUp(id, does), gone, moment, outputs), member.Id, now);
             }
         }
     }
@@ -133,7 +136,7 @@ internal sealed class PeerBriefing(NodePlaces places, int self, NodeCore node, F
             return;
         }
 
-        GroupMembers members = host.Core.Members;
+        GroupMembers members = host.Core.Log.Members;
         if (node.ReportOf(place).FindLed(host.Description.Group.Value) is { } led
             && members.Role != ReplicaRole.Retired
             && led.Configuration.CompareTo(members.Configuration) > 0
@@ -141,7 +144,8 @@ internal sealed class PeerBriefing(NodePlaces places, int self, NodeCore node, F
         {
             Tell(host, place, now);
             host.Step(
-                static (core, over, moment, outputs) => core.Receive(over.Leader, new Superseded(over.Configuration, core.Members.Configuration), moment, outputs), led, now);
+                static (core, over, moment, outputs) =>
+                    core.Log.Receive(over.Leader, new Superseded(over.Configuration, core.Log.Members.Configuration), moment, outputs), led, now);
         }
     }
 
@@ -162,7 +166,7 @@ internal sealed class PeerBriefing(NodePlaces places, int self, NodeCore node, F
         int highestMin = 0;
         int lowest = int.MaxValue;
         bool isKnown = true;
-        foreach (Member member in host.Core.Members.Current)
+        foreach (Member member in host.Core.Log.Members.Current)
         {
             int place = places.IndexOf(member.Node);
             isKnown &= place >= 0 && node.BuildOf(place)?.Find(host.Core.Machine) is not null;
@@ -181,7 +185,7 @@ internal sealed class PeerBriefing(NodePlaces places, int self, NodeCore node, F
         }
 
         BuildContracts[] others =
-            [.. host.Core.Members.Current.Select(member => _contracts.ElementAtOrDefault(places.IndexOf(member.Node))).OfType<BuildContracts>()];
+            [.. host.Core.Log.Members.Current.Select(member => _contracts.ElementAtOrDefault(places.IndexOf(member.Node))).OfType<BuildContracts>()];
         host.Step(static (core, builds, _, _) => core.MembersSupport(builds.support, builds.others), (support, others), now);
     }
 
@@ -189,7 +193,7 @@ internal sealed class PeerBriefing(NodePlaces places, int self, NodeCore node, F
     private uint MaskOf(GroupHost host)
     {
         uint mask = 0;
-        foreach (Member member in host.Core.Members.Current)
+        foreach (Member member in host.Core.Log.Members.Current)
         {
             int at = places.IndexOf(member.Node);
             mask |= at >= 0 ? 1u << at : 0;

@@ -48,7 +48,7 @@ internal sealed class MarkGate(IMarkStore store)
     /// <summary>A group has had its turn: one that applies no further leaves its mark where it is and keeps nobody waiting.</summary>
     public void Update(GroupHost host)
     {
-        if (host.IsHalted || host.Core.QuarantineReason is not null || host.Core.StalledReason is not null)
+        if (host.IsHalted || host.Core.Log.Loop.QuarantineReason is not null || host.Core.Log.Loop.StalledReason is not null)
         {
             Close(host);
         }

@@ -31,7 +31,7 @@ internal sealed class SlotOrders(string node, GroupTable groups)
             return;
         }
 
-        SlotView view = host.Core.See(new Slot(order.Slot));
+        SlotView view = host.Core.Log.Orders.See(new Slot(order.Slot));
         SlotOrdered? answer = order.Action switch
         {
             SlotAction.Retry => Retry(order, host, now),
@@ -76,7 +76,7 @@ internal sealed class SlotOrders(string node, GroupTable groups)
     private static SlotOrdered? Elsewhere(OrderSlot order, GroupHost host, in SlotView view) => host.Core switch
     {
         { IsLeader: true } => null,
-        { LeaderNode: { } leader } => new SlotOrdered(order.Correlation, CallStatus.NotLeader, "", leader),
+        { Log.Leadership.LeaderNode: { } leader } => new SlotOrdered(order.Correlation, CallStatus.NotLeader, "", leader),
         _ when view.IsQuarantined || view.IsSkipped || view.IsApplied => null,
         _ => new SlotOrdered(order.Correlation, CallStatus.NoQuorum, "", "knows no leader, and has not got the slot in quarantine"),
     };
@@ -95,13 +95,13 @@ internal sealed class SlotOrders(string node, GroupTable groups)
 
         if (order.Action == SlotAction.GoOn)
         {
-            GroupMembers members = host.Core.Members;
-            return host.Core.LeaderNode is { } leader && !members.IsChanging
+            GroupMembers members = host.Core.Log.Members;
+            return host.Core.Log.Leadership.LeaderNode is { } leader && !members.IsChanging
                 ? Done(order, $"The group goes on, led by node '{leader}', in configuration {members.Configuration}.")
                 : null;
         }
 
-        SlotView view = host.Core.See(new Slot(order.Slot));
+        SlotView view = host.Core.Log.Orders.See(new Slot(order.Slot));
         if (view.IsSkipped)
         {
             return Done(order, view.Holds);
@@ -132,8 +132,8 @@ internal sealed class SlotOrders(string node, GroupTable groups)
     /// </summary>
     private void GoOn(IAnswerSink sink, OrderSlot order, GroupHost host, in Moment now)
     {
-        Standstill view = host.Core.SeeStandstill();
-        string? obstacle = host.Records.Durability == Durability.Synced && !host.Core.Checkpoint(0).State.IsInDoubt
+        Standstill view = host.Core.Log.Orders.SeeStandstill();
+        string? obstacle = host.Records.Durability == Durability.Synced && !host.Core.Log.Replica.Checkpoint(0).State.IsInDoubt
             ? "The group waits for its syncs (durability Synced), so a majority of its members is enough, and nothing is to be given up."
             : view.Obstacle;
         SlotOrdered? answer = obstacle is not null ? new SlotOrdered(order.Correlation, CallStatus.Rejected, "cannot-go-on", obstacle)
@@ -156,7 +156,7 @@ internal sealed class SlotOrders(string node, GroupTable groups)
     private string? Begin(IAnswerSink sink, OrderSlot order, GroupHost host, Func<GroupOrders, Slot, GroupOutputs, string?> give, in Moment now)
     {
         string? refusal = null;
-        host.Step((core, slot, moment, outputs) => refusal = core.Obey(give, slot, moment, outputs), new Slot(order.Slot), now);
+        host.Step((core, slot, moment, outputs) => refusal = core.Log.Obey(give, slot, moment, outputs), new Slot(order.Slot), now);
         if (refusal is null)
         {
             _open.Add(new OpenOrder(sink, order, now.MonotonicMs + order.TimeoutMs));
@@ -171,7 +171,8 @@ internal sealed class SlotOrders(string node, GroupTable groups)
     private SlotOrdered Retry(OrderSlot order, GroupHost host, in Moment now)
     {
         string? refusal = null;
-        host.Step((core, slot, moment, outputs) => refusal = core.Obey(static (orders, at, does) => orders.Retry(at, does), slot, moment, outputs), new Slot(order.Slot), now);
+        host.Step((core, slot, moment, outputs) =>
+            refusal = core.Log.Obey(static (orders, at, does) => orders.Retry(at, does), slot, moment, outputs), new Slot(order.Slot), now);
         return Elsewhere(order, refusal) ?? Done(order, node);
     }
 

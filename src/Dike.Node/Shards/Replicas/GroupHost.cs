@@ -21,7 +21,7 @@ internal sealed class GroupHost
     private readonly Func<string, int> _placeOf;
     private readonly SortedDictionary<ReplicaId, int> _places = [];
     private readonly Action<GroupHost, Exception> _onHalted;
-    private readonly GroupCore _core;
+    private readonly RingCore _core;
     private GroupTable? _table;
     private GroupSummary _lent;
 
@@ -33,7 +33,7 @@ internal sealed class GroupHost
     /// <param name="placeOf">The place in the membership of a node, or -1.</param>
     /// <param name="onHalted">Told once, with the evidence.</param>
     /// <param name="shard">Runs its user code; null if the loop does.</param>
-    public GroupHost(GroupCore core, GroupRecords records, Func<string, int> placeOf, Action<GroupHost, Exception> onHalted, ApplyShard? shard = null)
+    public GroupHost(RingCore core, GroupRecords records, Func<string, int> placeOf, Action<GroupHost, Exception> onHalted, ApplyShard? shard = null)
     {
         _core = core;
         Log = this;
@@ -45,7 +45,7 @@ internal sealed class GroupHost
     }
 
     /// <summary>The group of a ring in a shared log.</summary>
-    public GroupHost(GroupCore core, GroupHost log)
+    public GroupHost(RingCore core, GroupHost log)
     {
         _core = core;
         Log = log;
@@ -61,7 +61,7 @@ internal sealed class GroupHost
 
     public bool IsHosted => Log != this;
 
-    /// <inheritdoc cref="GroupCore.IsDismissed"/>
+    /// <inheritdoc cref="RingCore.IsDismissed"/>
     public bool IsDismissed => _core.IsDismissed;
 
     public bool IsSharedLog => _core.AppliedRing.Type is SharedLogType;
@@ -73,7 +73,7 @@ internal sealed class GroupHost
     public List<GroupHost> Leaving { get; } = [];
 
     /// <summary>Off limits while the group is lent: read <see cref="Summary"/>, or use <see cref="WhenFree"/>.</summary>
-    public GroupCore Core
+    public RingCore Core
     {
         get
         {
@@ -119,7 +119,7 @@ internal sealed class GroupHost
     public Exception? HaltedBy { get => IsHosted ? Log.HaltedBy : field; private set; }
 
     /// <summary>Whether a tick may change anything here. A shard with thousands of groups at rest must not step through them all at every tick.</summary>
-    public bool NeedsTick(in Moment now) => !IsHalted && (!Core.IsQuiet || Core.HasDueTimer(now));
+    public bool NeedsTick(in Moment now) => !IsHalted && (!Core.Log.IsQuiet || Core.Log.HasDueTimer(now));
 
     /// <summary>Whether the group got an input in this turn.</summary>
     public bool IsTouched { get; set; }
@@ -160,7 +160,7 @@ internal sealed class GroupHost
         if (!IsHalted)
         {
             HaltedBy = new ObjectDisposedException(nameof(GroupHost));
-            Core.Halt(Outputs);
+            Core.Log.Halt(Outputs);
             _waitingSends.Clear();
         }
     }
@@ -171,7 +171,7 @@ internal sealed class GroupHost
     /// <summary>The <see cref="GroupDeploy.Status"/> at the end of its last turn.</summary>
     public DeployStatus? Deploy { get => IsHosted ? Log.Deploy : field; set; }
 
-    /// <summary>The <see cref="GroupCore.SnapshotFailure"/> at the end of its last turn.</summary>
+    /// <summary>The <see cref="Groups.Snapshots.GroupSnapshots.Failure"/> at the end of its last turn.</summary>
     public string? SnapshotFailure { get => IsHosted ? Log.SnapshotFailure : field; set; }
 
     public string Machine => _core.Machine;
@@ -194,7 +194,7 @@ internal sealed class GroupHost
         isNew = false;
 
         // A former leader still knows whom it invited, but must be told that they are up, or it would never ask them for the log.
-        if (Core.Members.NodeOf(from) is { } node && (Core.IsLeader || Core.Members.IsMember(from)))
+        if (Core.Log.Members.NodeOf(from) is { } node && (Core.IsLeader || Core.Log.Members.IsMember(from)))
         {
             return _placeOf(node) == place;
         }
@@ -206,12 +206,13 @@ internal sealed class GroupHost
 
     /// <summary>The replicas at a place that are no members (any more, or yet) and that this group may still have to do with.</summary>
     public ReplicaId[] OthersAt(int place) =>
-        [.. _places.Where(pair => pair.Value == place && pair.Key != Core.Members.Here.Id && !Core.Members.IsMember(pair.Key)).Select(pair => pair.Key)];
+        [.. _places.Where(pair => pair.Value == place && pair.Key != Core.Log.Members.Here.Id && !Core.Log.Members.IsMember(pair.Key))
+            .Select(pair => pair.Key)];
 
     /// <summary>Remembers where the present members are: once they have left they may still have to be told so.</summary>
     public void RememberMembers()
     {
-        foreach (Member member in Core.Members.Current)
+        foreach (Member member in Core.Log.Members.Current)
         {
             Remember(member.Id, _placeOf(member.Node));
         }
@@ -220,18 +221,18 @@ internal sealed class GroupHost
     /// <summary>Takes what another replica has sent, also to an id that is not this replica's: an earlier or a later configuration may name one on this node by another.</summary>
     public void Receive(in PeerEnvelope envelope, in Moment now)
     {
-        bool isHere = envelope.To == Core.Members.Here.Id;
+        bool isHere = envelope.To == Core.Log.Members.Here.Id;
         if (envelope.Message is not null && isHere)
         {
-            Step(static (core, received, moment, outputs) => core.Receive(received.From, received.Message!, moment, outputs), envelope, now);
+            Step(static (core, received, moment, outputs) => core.Log.Receive(received.From, received.Message!, moment, outputs), envelope, now);
         }
         else if (envelope.Message is not null)
         {
-            Step(static (core, received, moment, outputs) => core.Overhear(received.From, received.Message!, moment, outputs), envelope, now);
+            Step(static (core, received, moment, outputs) => core.Log.Overhear(received.From, received.Message!, moment, outputs), envelope, now);
         }
         else if (isHere || envelope.Own is Invite)
         {
-            Step(static (core, received, moment, outputs) => core.ReceiveGroup(received.From, received.Own!, moment, outputs), envelope, now);
+            Step(static (core, received, moment, outputs) => core.Log.ReceiveGroup(received.From, received.Own!, moment, outputs), envelope, now);
         }
         else if (envelope.Own is SnapshotBlockAsked asked && !IsHalted)
         {
@@ -242,7 +243,7 @@ internal sealed class GroupHost
     }
 
     /// <summary>Gives the core one input. What it throws halts this group alone.</summary>
-    public void Step<T>(Action<GroupCore, T, Moment, GroupOutputs> step, T input, in Moment now)
+    public void Step<T>(Action<RingCore, T, Moment, GroupOutputs> step, T input, in Moment now)
     {
         if (IsHalted || _core.IsDismissed)
         {
@@ -260,10 +261,11 @@ internal sealed class GroupHost
         Outputs.DefersUserCode = Loan is not null;
         try
         {
+            _core.Wake();
             step(_core, input, now, Log.Outputs);
             if (Outputs.NeedsShard)
             {
-                Log.AwaitShard(Outputs.IsSuspended ? static (core, moment, outputs) => core.Resume(moment, outputs) : null);
+                Log.AwaitShard(Outputs.IsSuspended ? static (core, moment, outputs) => core.Log.Resume(moment, outputs) : null);
             }
         }
 #pragma warning disable CA1031 // Whatever a broken group throws (a failed invariant above all), the answer is the same and loud: it stops, the others go on.
@@ -275,7 +277,7 @@ internal sealed class GroupHost
     }
 
     /// <summary>Gives the core an input that runs user code throughout.</summary>
-    public void StepOnShard(Action<GroupCore, Moment, GroupOutputs> step, in Moment now)
+    public void StepOnShard(Action<RingCore, Moment, GroupOutputs> step, in Moment now)
     {
         if (Loan is null)
         {
@@ -283,7 +285,13 @@ internal sealed class GroupHost
         }
         else
         {
-            WhenFree(_ => Log.AwaitShard((_, moment, outputs) => step(_core, moment, outputs)), now);
+            WhenFree(_ => Log.AwaitShard(Run), now);
+        }
+
+        void Run(RingCore own, Moment moment, GroupOutputs outputs)
+        {
+            _core.Wake();
+            step(_core, moment, outputs);
         }
     }
 
@@ -317,11 +325,11 @@ internal sealed class GroupHost
         EndWaitForShard();
         if (NeedsTick(now))
         {
-            Step(static (core, _, moment, outputs) => core.Tick(moment, outputs), 0, now);
+            Step(static (core, _, moment, outputs) => core.Log.Tick(moment, outputs), 0, now);
         }
         else
         {
-            _isAtRest = !Core.AwaitsTime;
+            _isAtRest = !Core.Log.AwaitsTime;
         }
     }
 
@@ -394,21 +402,21 @@ internal sealed class GroupHost
 
     private void Send(List<PeerOutbox> outboxes, RecentEntries recent, ReplicaId to, PeerMessage? message, GroupMessage? own = null)
     {
-        Invariant.Require(to != Core.Members.Here.Id, $"{message?.Kind}{own?.Kind} to this replica itself");
-        Send(outboxes, recent, new PeerEnvelope(Description.Group, Core.Members.Here.Id, to, message, own));
+        Invariant.Require(to != Core.Log.Members.Here.Id, $"{message?.Kind}{own?.Kind} to this replica itself");
+        Send(outboxes, recent, new PeerEnvelope(Description.Group, Core.Log.Members.Here.Id, to, message, own));
     }
 
     private void Send(List<PeerOutbox> outboxes, RecentEntries recent, in PeerEnvelope envelope)
     {
         if (PlaceOf(envelope.To) is >= 0 and int place)
         {
-            recent.Send(Core.Log, outboxes[place], envelope);
+            recent.Send(Core.Log.Stored, outboxes[place], envelope);
         }
     }
 
-    private void Hold<T>(Action<GroupCore, T, Moment, GroupOutputs> step, T input, in Moment now) => WhenFree(later => Step(step, input, later), now);
+    private void Hold<T>(Action<RingCore, T, Moment, GroupOutputs> step, T input, in Moment now) => WhenFree(later => Step(step, input, later), now);
 
-    private void AwaitShard(Action<GroupCore, Moment, GroupOutputs>? step)
+    private void AwaitShard(Action<RingCore, Moment, GroupOutputs>? step)
     {
         Loan!.Step = step;
         if (!Loan.IsWaiting)
@@ -422,7 +430,7 @@ internal sealed class GroupHost
     {
         HaltedBy = error;
         // Nothing of the turn that broke may leave: neither records nor messages nor answers, but those that send the callers elsewhere.
-        Core.Halt(Outputs);
+        Core.Log.Halt(Outputs);
         _waitingSends.Clear();
         _onHalted(this, error);
     }
@@ -438,5 +446,5 @@ internal sealed class GroupHost
     }
 
     private int PlaceOf(ReplicaId replica) =>
-        Core.Members.NodeOf(replica) is { } node ? _placeOf(node) : _places.GetValueOrDefault(replica, -1);
+        Core.Log.Members.NodeOf(replica) is { } node ? _placeOf(node) : _places.GetValueOrDefault(replica, -1);
 }

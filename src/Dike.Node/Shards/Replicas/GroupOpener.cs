@@ -225,9 +225,9 @@ internal sealed class GroupOpener
                 state = _setup.Snapshots.Load(description.Group, recovered.Snapshot, machine);
             }
 
-            var core = new GroupCore(
+            RingCore core = new LogCore(
                 description, machine, _holder, recovered, options, StartOf(description.Group, machine), state, running, InFlight,
-                (first, last) => _setup.Store.Read(description.Group, first, last));
+                (first, last) => _setup.Store.Read(description.Group, first, last)).Own;
 
             // Or the log that it started with would stay in memory for as long as the process lives.
             _setup.Recovered.Remove(description.Group);

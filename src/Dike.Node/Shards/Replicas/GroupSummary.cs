@@ -7,29 +7,29 @@ using Dike.Wire;
 namespace Dike.Node.Shards;
 
 /// <summary>A copy of what routes, status and housekeeping read of a group. They use it while an apply shard has the group.</summary>
-internal readonly struct GroupSummary(GroupCore core)
+internal readonly struct GroupSummary(RingCore core)
 {
-    public ImmutableArray<Member> Members { get; } = core.Members.Current;
+    public ImmutableArray<Member> Members { get; } = core.Log.Members.Current;
 
-    public ConfigurationId Configuration { get; } = core.Members.Configuration;
+    public ConfigurationId Configuration { get; } = core.Log.Members.Configuration;
 
-    public ReplicaId Id { get; } = core.Members.Here.Id;
+    public ReplicaId Id { get; } = core.Log.Members.Here.Id;
 
-    public ReplicaRole Role { get; } = core.Members.Role;
+    public ReplicaRole Role { get; } = core.Log.Members.Role;
 
-    public Ballot? LeadsIn { get; } = core.LeadsIn;
+    public Ballot? LeadsIn { get; } = core.Log.LeadsIn;
 
     public bool IsLeader => LeadsIn is not null;
 
-    public string? LeaderNode { get; } = core.LeaderNode;
+    public string? LeaderNode { get; } = core.Log.Leadership.LeaderNode;
 
-    public bool IsTransferring { get; } = core.IsTransferring;
+    public bool IsTransferring { get; } = core.Log.Replica.IsTransferring;
 
-    public bool HasWorkAtStop { get; } = core.HasWorkAtStop;
+    public bool HasWorkAtStop { get; } = core.Log.HasWorkAtStop;
 
     public bool HasCaughtUp { get; } = core.HasCaughtUp;
 
-    public bool HasQuorum { get; } = core.HasQuorum;
+    public bool HasQuorum { get; } = core.Log.Leadership.HasQuorum;
 
     /// <summary>Whether no command and no transaction is under way.</summary>
     public bool IsDrained { get; } = core.IsDrained;
@@ -53,7 +53,7 @@ internal readonly struct GroupSummary(GroupCore core)
     public bool IsSpoiled { get; } = core.AppliedRing.Tables.Seal is { IsSpoiled: true } seal && seal.Split == core.Split.Id;
 
     /// <summary>The <see cref="CommandContext.Index"/> of the applied slot.</summary>
-    public long Index { get; } = core.Applied.Value + core.AppliedRing.States.IndexOffset;
+    public long Index { get; } = core.AppliedRing.Applied.Value + core.AppliedRing.States.IndexOffset;
 
     /// <inheritdoc cref="LogRings.Groups"/>
     public ImmutableArray<int> HostedGroups { get; } = core.AppliedRing.Rings.Groups;
@@ -61,21 +61,21 @@ internal readonly struct GroupSummary(GroupCore core)
     /// <inheritdoc cref="LogRings.LastLeave"/>
     public Slot LastLeave { get; } = core.AppliedRing.Rings.LastLeave;
 
-    public Slot Decided { get; } = core.Decided;
+    public Slot Decided { get; } = core.Log.Replica.Decided;
 
-    public Slot Applied { get; } = core.Applied;
+    public Slot Applied { get; } = core.AppliedRing.Applied;
 
-    public Slot Snapshot { get; } = core.Snapshot?.Slot ?? Slot.None;
+    public Slot Snapshot { get; } = core.Log.Replica.Snapshot?.Slot ?? Slot.None;
 
-    public bool IsTakingSnapshot { get; } = core.IsTakingSnapshot;
+    public bool IsTakingSnapshot { get; } = core.Log.Snapshots.IsUnderWay;
 
-    public long SpareLogBytes { get; } = core.SpareLogBytes;
+    public long SpareLogBytes { get; } = core.Log.Snapshots.SpareLogBytes;
 
-    public long SnapshotSpacingBytes { get; } = core.SnapshotSpacingBytes;
+    public long SnapshotSpacingBytes { get; } = core.Log.SnapshotSpacingBytes;
 
-    public long LogBytesInMemory { get; } = core.Log.BytesInMemory;
+    public long LogBytesInMemory { get; } = core.Log.Stored.BytesInMemory;
 
-    public long ReleasedLogBytes { get; } = core.Log.ReleasedBytes;
+    public long ReleasedLogBytes { get; } = core.Log.Stored.ReleasedBytes;
 
     public long IdempotencyBytes { get; } = core.AppliedRing.Sessions.Idempotency.Bytes;
 
@@ -111,7 +111,7 @@ internal readonly struct GroupSummary(GroupCore core)
     /// <inheritdoc cref="SplitPlace.SharedBytes"/>
     public long SharedBytes { get; } = SplitPlace.SharedBytes(core.AppliedRing);
 
-    public long SnapshotBytes { get; } = core.Snapshot?.Bytes ?? 0;
+    public long SnapshotBytes { get; } = core.Log.Replica.Snapshot?.Bytes ?? 0;
 
     public long RecordBytes { get; } = core.AppliedRing.Tables.DiskBytes;
 
@@ -119,25 +119,25 @@ internal readonly struct GroupSummary(GroupCore core)
 
     public bool UsesEvents { get; } = core.AppliedRing.Events.IsUsed || !core.Feed.Policy.Consumers.IsEmpty;
 
-    public int Version { get; } = core.Version.Number;
+    public int Version { get; } = core.AppliedRing.Version.Number;
 
     public long MessageBytes { get; } = core.AppliedRing.Outbox.Messages.Bytes;
 
-    public int OldestVersion { get; } = core.Version.OldestBehind(core.Snapshot?.Slot ?? Slot.None);
+    public int OldestVersion { get; } = core.AppliedRing.Version.OldestBehind(core.Log.Replica.Snapshot?.Slot ?? Slot.None);
 
     /// <inheritdoc cref="GroupDeploy.Status"/>
-    public DeployStatus? Deploy { get; } = core.Deploy.Status;
+    public DeployStatus? Deploy { get; } = core.Log.Deploy.Status;
 
     /// <inheritdoc cref="RestingSnapshot.IsDone"/>
-    public bool HasRested { get; } = core.Resting.IsDone;
+    public bool HasRested { get; } = core.Log.Resting.IsDone;
 
     /// <inheritdoc cref="GroupDeploy.Latest"/>
-    public Revision? Revision { get; } = core.Deploy.Latest?.Find(core.Machine)?.Revision;
+    public Revision? Revision { get; } = core.Log.Deploy.Latest?.Find(core.Machine)?.Revision;
 
     public Revision? BuildRevision { get; } = core.AppliedRing.Tables.Revision.Build.Own;
 
     /// <summary>Why it applies nothing, apart from a deploy; or null.</summary>
-    public string? Fault { get; } = core.QuarantineReason ?? core.StalledReason;
+    public string? Fault { get; } = core.Log.Loop.QuarantineReason ?? core.Log.Loop.StalledReason;
 
     /// <summary>Why it applies nothing, or null. A standby has no problem, so that a rolling deploy continues.</summary>
     public string? Problem => Fault ?? (Deploy is { Stage: not DeployStage.Standby } ? Deploy.Text + "." : null);

@@ -91,7 +91,7 @@ internal sealed class GroupTable
     }
 
     /// <summary>Gives every group the same input.</summary>
-    public void StepAll<T>(Action<GroupCore, T, Moment, GroupOutputs> step, T input, in Moment now)
+    public void StepAll<T>(Action<RingCore, T, Moment, GroupOutputs> step, T input, in Moment now)
     {
         foreach (GroupHost host in _ordered)
         {
@@ -104,9 +104,9 @@ internal sealed class GroupTable
         long slots = 0;
         foreach (GroupHost host in _touched)
         {
-            if (host is { Loan: null, IsHalted: false, Core: { StalledReason: null, QuarantineReason: null } core })
+            if (host is { Loan: null, IsHalted: false, Core: { Log.Loop.StalledReason: null, Log.Loop.QuarantineReason: null } core })
             {
-                slots += core.Decided.Value - core.Applied.Value;
+                slots += core.Log.Replica.Decided.Value - core.AppliedRing.Applied.Value;
             }
         }
 

@@ -95,7 +95,7 @@ internal sealed class HostedGroups(ShardSetup setup, GroupTable groups, GroupOpe
         }
 
         GroupOptions options = setup.RingLimits?.Apply(setup.GroupOptions, ring.Machine, partitions: 1) ?? setup.GroupOptions;
-        groups.Add(new GroupHost(log.Core.Host(new HostedRing(ring.Group, ring.Name, ring.Machine, type.Contract.Scope), options), log));
+        groups.Add(new GroupHost(log.Core.Log.Host(new HostedRing(ring.Group, ring.Name, ring.Machine, type.Contract.Scope), options), log));
         NodeLog.GroupsOpened(setup.Logger, setup.Identity.Name, 1, ring.Name, ring.Machine, log.Records.Durability);
     }
 }

@@ -27,7 +27,7 @@ internal sealed class Regrowth(ClusterMembership membership, NodeSide nodes)
         }
 
         Grow(directory, [.. membership.Members.Select(member => member.Node)], now);
-        foreach (DirectoryRing ring in (directory.Core.Peek("") as DirectoryMachine)?.Rings ?? [])
+        foreach (DirectoryRing ring in (directory.Core.AppliedRing.States.Find("") as DirectoryMachine)?.Rings ?? [])
         {
             foreach (DirectoryGroup group in ring.Groups)
             {
@@ -80,7 +80,7 @@ internal sealed class Regrowth(ClusterMembership membership, NodeSide nodes)
         ImmutableArray<MemberPlace> next = Next(host.Summary.Members, wanted, node => nodes.IncarnationOf(membership.IndexOf(node)));
         if (!next.IsEmpty)
         {
-            host.Step(static (core, places, _, _) => core.Members.Keeper.Want(places), next, now);
+            host.Step(static (core, places, _, _) => core.Log.Members.Keeper.Want(places), next, now);
         }
     }
 }

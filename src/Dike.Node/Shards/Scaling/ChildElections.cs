@@ -40,7 +40,8 @@ internal sealed class ChildElections(ShardSetup setup, GroupTable groups, NodeCo
             {
                 _due.RemoveAt(index);
                 host.Step(
-                    static (core, _, moment, outputs) => core.Obey(static (orders, _, does) => orders.StandFirst(does), 0, moment, outputs), 0, now);
+                    static (core, _, moment, outputs) =>
+                        core.Log.Obey(static (orders, _, does) => orders.StandFirst(does), 0, moment, outputs), 0, now);
             }
         }
     }

@@ -33,7 +33,8 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
 
     public void Tick(GroupHost? directory, in Moment now)
     {
-        if (directory is not { IsHalted: false, Core: { IsLeader: true, HasCaughtUp: true, Version.Number: >= FeatureLevels.Layout } core })
+        if (directory is not
+            { IsHalted: false, Core: { IsLeader: true, HasCaughtUp: true, AppliedRing.Version.Number: >= FeatureLevels.Layout } core })
         {
             (_ticks, _planned) = (0, (0, ""));
             _claims.Clear();
@@ -54,8 +55,8 @@ internal sealed class ClusterController(ShardSetup setup, ScalingSetup scaling, 
 
         if (control.Map is not { } map)
         {
-            DirectoryMachine machine = core.Peek("") as DirectoryMachine ?? new();
-            ClusterLayout first = NodeRules.Begin(machine, setup.Membership, MoveDriver.MembersOf(core.Members.Current), setup.Superseded());
+            DirectoryMachine machine = core.AppliedRing.States.Find("") as DirectoryMachine ?? new();
+            ClusterLayout first = NodeRules.Begin(machine, setup.Membership, MoveDriver.MembersOf(core.Log.Members.Current), setup.Superseded());
             writer.Update(machine.Version, first, _ => { }, now);
         }
         else if (FirstOrder(now.MonotonicMs) is { Order.IsAboutSplit: true })

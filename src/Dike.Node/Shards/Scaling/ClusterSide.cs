@@ -58,7 +58,7 @@ internal sealed class ClusterSide
     public bool Follow(in Moment now)
     {
         Guid cluster = _setup.Membership.ClusterId;
-        if (_groups.Directory is { IsTouched: true, IsHalted: false } host && host.Core.Peek("") is DirectoryMachine own
+        if (_groups.Directory is { IsTouched: true, IsHalted: false } host && host.Core.AppliedRing.States.Find("") is DirectoryMachine own
             && own.Layout?.ClusterId == cluster && own.Version > (_scaling.Maps.Of(cluster)?.Version ?? 0))
         {
             _scaling.Maps.Offer(ClusterMap.Of(own), cluster);
@@ -251,7 +251,7 @@ internal sealed class ClusterSide
             return input.Done(0);
         }
 
-        ReplicaPosition position = host.Core.SeePosition();
+        ReplicaPosition position = host.Core.Log.Orders.SeePosition(host.Core.AppliedRing);
         position = position with { IsSound = position.IsSound && !host.IsHalted };
         return input.Done(0, JsonSerializer.SerializeToUtf8Bytes(position, ClusterJson.Default.ReplicaPosition));
     }
@@ -264,14 +264,14 @@ internal sealed class ClusterSide
             return input.Done(input.Order.Slot);
         }
 
-        long saved = (host.Core.Snapshot?.Slot ?? Slot.None).Value;
+        long saved = (host.Core.Log.Replica.Snapshot?.Slot ?? Slot.None).Value;
         string? damage = _setup.Snapshots.Shortage == NodeStatus.DamagedStore ? NodeStatus.DamagedStore : null;
         if (saved < input.Order.Slot && (_setup.Store.Shortage ?? damage ?? host.Summary.Fault ?? host.Summary.Deploy?.Text) is { } reason)
         {
             return input.Refused("no-snapshot", reason);
         }
 
-        if (saved < input.Order.Slot && host.Core.SnapshotFailure is { } failure && failure.Unexportable.Value >= input.Order.Slot)
+        if (saved < input.Order.Slot && host.Core.Log.Snapshots.Failure is { } failure && failure.Unexportable.Value >= input.Order.Slot)
         {
             return input.Refused("no-snapshot", failure.Text);
         }

@@ -38,6 +38,6 @@ internal static class DeletedRings
         return isGone ? ended with { Result = StoredResult.Done(Slot.None, new byte[1]) } : ended;
     }
 
-    private static bool OwesEvents(GroupCore core) =>
+    private static bool OwesEvents(RingCore core) =>
         FeedSample.PositionsOf(core).Any(one => one.State != DikeConsumerState.Removed && ConsumerRun.IsBehind(one, core.AppliedRing));
 }

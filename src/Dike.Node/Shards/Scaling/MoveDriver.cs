@@ -84,7 +84,7 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
         }
 
         host.Step(
-            static (core, id, moment, outputs) => core.Obey(static (orders, next, does) => orders.ForceAlone(next, does), id, moment, outputs),
+            static (core, id, moment, outputs) => core.Log.Obey(static (orders, next, does) => orders.ForceAlone(next, does), id, moment, outputs),
             new ConfigurationId(placement.Configuration),
             now);
         return true;
@@ -93,7 +93,7 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
     private void Drive(GroupHost host, GroupPlacement placement, ClusterMap map, in Moment now)
     {
         // The group may have been on its shard since the look.
-        if (map != control.Map || host.IsHalted || !host.Core.IsLeader || host.Core.Members.Configuration.Value != placement.Configuration)
+        if (map != control.Map || host.IsHalted || !host.Core.IsLeader || host.Core.Log.Members.Configuration.Value != placement.Configuration)
         {
             return;
         }
@@ -115,35 +115,36 @@ internal sealed class MoveDriver(ShardSetup setup, GroupTable groups, NodeContro
         if (placement.Next.Contains(self) || !TryTransfer(host, placement, placement.Next, now))
         {
             ImmutableArray<MemberPlace> wanted = [.. placement.Next.Select(node => new MemberPlace(node, IncarnationOf(node, host, map)))];
-            host.Step(static (core, places, _, _) => core.Members.Keeper.Want(places, renews: true), wanted, now);
+            host.Step(static (core, places, _, _) => core.Log.Members.Keeper.Want(places, renews: true), wanted, now);
         }
     }
 
     /// <summary>A member whose node is down stays as it is, even if the node has a new data directory: the move must not wait for it.</summary>
     private ulong IncarnationOf(string node, GroupHost host, ClusterMap map)
     {
-        Member member = host.Core.Members.Current.FirstOrDefault(one => one.Node == node);
+        Member member = host.Core.Log.Members.Current.FirstOrDefault(one => one.Node == node);
         bool isUp = control.Liveness.IncarnationOf(control.Places.IndexOf(node)) != 0;
         return member.Id != ReplicaId.None && !isUp ? member.Incarnation : map.Layout.FindNode(node)?.Incarnation ?? 0;
     }
 
     private bool TryTransfer(GroupHost host, GroupPlacement placement, ImmutableArray<string> candidates, in Moment now)
     {
-        if (_transfersLeft == 0 || !_backoff.Allows(placement.Group, now.MonotonicMs) || host.Core.IsTransferring || host.Core.Members.IsChanging)
+        if (_transfersLeft == 0 || !_backoff.Allows(placement.Group, now.MonotonicMs) || host.Core.Log.Replica.IsTransferring
+            || host.Core.Log.Members.IsChanging)
         {
-            return host.Core.IsTransferring;
+            return host.Core.Log.Replica.IsTransferring;
         }
 
         foreach (string node in candidates.Where(node => gossip.CanLead(node, placement)))
         {
-            if (!host.Core.TryDrain(now.MonotonicMs))
+            if (!host.Core.Log.TryDrain(now.MonotonicMs))
             {
                 IsBusy = true;
                 return true;
             }
 
             host.Step(static (core, to, moment, outputs) => core.Transfer(to, moment, outputs), node, now);
-            if (host.Core.IsTransferring)
+            if (host.Core.Log.Replica.IsTransferring)
             {
                 _backoff.NoteAttempt(placement, now.MonotonicMs);
                 _transfersLeft--;

@@ -118,7 +118,7 @@ internal sealed class ReplicaReaper(ShardSetup setup, GroupTable groups, GroupOp
     private static bool IsInUse(GroupHost host) => host.IsBusy || host.RunningReplies > 0 || host.Hosted.Exists(ring => ring.RunningReplies > 0);
 
     private RecoveredState StateOf(int group) =>
-        groups.Find(group)?.Core.Checkpoint(0).State ?? setup.Recovered.GetValueOrDefault(new GroupId(group), RecoveredState.Empty);
+        groups.Find(group)?.Core.Log.Replica.Checkpoint(0).State ?? setup.Recovered.GetValueOrDefault(new GroupId(group), RecoveredState.Empty);
 
     private ConfigurationId ConfigurationOf(int group) => groups.Find(group)?.Summary.Configuration ?? StateOf(group).Configuration;
 

@@ -16,7 +16,7 @@ internal sealed record FeedSample(string Ring, long Events, long Bytes, Immutabl
     /// <summary>The age of the newest event that was dropped, or null.</summary>
     private TimeSpan? SinceTrim { get; init; }
 
-    public static FeedSample Of(GroupCore core, GroupOptions options, long utcTicks)
+    public static FeedSample Of(RingCore core, GroupOptions options, long utcTicks)
     {
         EventLog log = core.AppliedRing.Events;
         ImmutableArray<DikeConsumerStatus> consumers = [.. PositionsOf(core).Select(position => Describe(position, core, options, utcTicks))];
@@ -37,13 +37,13 @@ internal sealed record FeedSample(string Ring, long Events, long Bytes, Immutabl
     });
 
     /// <summary>Includes the consumers that this build registers and has yet to log.</summary>
-    public static IEnumerable<ConsumerPosition> PositionsOf(GroupCore core) =>
+    public static IEnumerable<ConsumerPosition> PositionsOf(RingCore core) =>
         core.AppliedRing.Events.Consumers.UnionBy(core.Feed.Policy.Consumers.Select(one => new ConsumerPosition(one.Consumer)), one => one.Name);
 
     private static TimeSpan AgeAt(int index, EventQueue events, long utcTicks) =>
         new(index < events.Count ? Math.Max(0, utcTicks - events[index].Time) : 0);
 
-    private static DikeConsumerStatus Describe(ConsumerPosition position, GroupCore core, GroupOptions options, long utcTicks)
+    private static DikeConsumerStatus Describe(ConsumerPosition position, RingCore core, GroupOptions options, long utcTicks)
     {
         (EventLog log, ConsumerRun? run) = (core.AppliedRing.Events, core.Feed.Find(position.Name));
         int next = log.Retained.IndexAfter(position.Through);

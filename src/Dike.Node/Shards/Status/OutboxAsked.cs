@@ -13,16 +13,16 @@ internal sealed record OutboxAsked(IAnswerSink Sink, ListOutbox Question) : Shar
 
     public void Reply(GroupTable groups, ShardSetup setup, long utcTicks)
     {
-        GroupCore? core = groups.Find(Question.Group) is { IsHalted: false } host ? host.Core : null;
+        RingCore? core = groups.Find(Question.Group) is { IsHalted: false } host ? host.Core : null;
         Sink.Answer(core switch
         {
-            not { IsLeader: true } => Answer.NotLeader(Ticket, core?.LeaderNode),
-            { Outbox.HasCaughtUp: false } or { Deploy.IsWaiting: true } => Answer.NoQuorum(Ticket, "it has not caught up with its group"),
-            _ => Answer.Of(Ticket, StoredResult.Done(core.Applied, Payloads.Encode(List(core, setup, utcTicks).Write))),
+            not { IsLeader: true } => Answer.NotLeader(Ticket, core?.Log.Leadership.LeaderNode),
+            { Outbox.HasCaughtUp: false } or { Log.Deploy.IsWaiting: true } => Answer.NoQuorum(Ticket, "it has not caught up with its group"),
+            _ => Answer.Of(Ticket, StoredResult.Done(core.AppliedRing.Applied, Payloads.Encode(List(core, setup, utcTicks).Write))),
         });
     }
 
-    private OutboxPage List(GroupCore core, ShardSetup setup, long utcTicks)
+    private OutboxPage List(RingCore core, ShardSetup setup, long utcTicks)
     {
         ImmutableArray<DikeConsumerStatus> consumers = FeedSample.Of(core, core.Options, utcTicks).Consumers;
         (OutboxTable table, int room) = (core.AppliedRing.Outbox, setup.TargetFrameBytes - consumers.Sum(one => Payloads.Encode(one.Write).Length));

@@ -32,7 +32,7 @@ internal sealed class OutboxWatch(ShardSetup setup, GroupTable groups)
 
     public static TimeSpan AgeOf(OutboxItem? item, long utcTicks) => new(Math.Max(0, (utcTicks - item?.Since) ?? 0));
 
-    public static RingOutbox TotalsOf(GroupCore core, GroupOptions options, long utcTicks)
+    public static RingOutbox TotalsOf(RingCore core, GroupOptions options, long utcTicks)
     {
         OutboxTable table = core.AppliedRing.Outbox;
         int messages = table.Messages.Count + table.Inbox.Count + table.Waits.Count;

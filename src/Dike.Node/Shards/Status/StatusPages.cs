@@ -83,7 +83,7 @@ internal static class StatusPages
     private static GroupStatus OfClosed(int number, ShardSetup setup, GroupTable groups, string reason)
     {
         (DirectoryRing Ring, int Partition)? place =
-            (setup.Scaling?.Maps.Current?.Directory ?? groups.Directory?.Core.Peek("")) is DirectoryMachine directory
+            (setup.Scaling?.Maps.Current?.Directory ?? groups.Directory?.Core.AppliedRing.States.Find("")) is DirectoryMachine directory
                 ? DirectoryAgent.Find(directory, new GroupId(number))
                 : null;
         string ring = place?.Ring.Name ?? (number == GroupId.Directory.Value ? DirectoryMachine.WireName : "unknown");

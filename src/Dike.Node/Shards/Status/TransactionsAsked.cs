@@ -10,11 +10,11 @@ internal sealed record TransactionsAsked(IAnswerSink Sink, ListTransactions Ques
 {
     public void Reply(GroupTable groups, int maxBytes)
     {
-        GroupCore? core = groups.Find(Question.Group) is { IsHalted: false } host ? host.Core : null;
+        RingCore? core = groups.Find(Question.Group) is { IsHalted: false } host ? host.Core : null;
         var ticket = new CallTicket(Sink, Question.Correlation);
         Sink.Answer(core is { IsLeader: true }
-            ? Answer.Of(ticket, StoredResult.Done(core.Applied, Payloads.Encode(List(core.AppliedRing.Transactions, maxBytes).Write)))
-            : Answer.NotLeader(ticket, core?.LeaderNode));
+            ? Answer.Of(ticket, StoredResult.Done(core.AppliedRing.Applied, Payloads.Encode(List(core.AppliedRing.Transactions, maxBytes).Write)))
+            : Answer.NotLeader(ticket, core?.Log.Leadership.LeaderNode));
     }
 
     private static GroupLocks List(TransactionTable table, int maxBytes)

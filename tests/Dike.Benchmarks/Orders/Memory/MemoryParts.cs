@@ -17,7 +17,7 @@ internal static class MemoryParts
         long live = GC.GetTotalMemory(forceFullCollection: true);
 
         GroupTable table = node.Runtime.Member!.Shard.Groups;
-        GroupCore[] groups = [.. table.Rings.Select(host => host.Core)];
+        RingCore[] groups = [.. table.Rings.Select(host => host.Core)];
         (string Name, long Bytes)[] parts =
         [
             ("packed_states", groups.Sum(group => group.AppliedRing.States.Pages?.Bytes ?? 0)),
@@ -25,7 +25,7 @@ internal static class MemoryParts
             ("indexes", groups.Sum(group => group.AppliedRing.States.Indexes?.MemoryBytes ?? 0)),
             ("sessions", groups.Sum(group => group.AppliedRing.Sessions.Bytes)),
             ("idempotency_records", groups.Sum(group => group.AppliedRing.Tables.Disk is null ? group.AppliedRing.Sessions.Idempotency.Bytes : 0)),
-            ("log", table.All.Sum(host => host.Core.Log.BytesInMemory)),
+            ("log", table.All.Sum(host => host.Core.Log.Stored.BytesInMemory)),
             ("undo_points", groups.Sum(group => group.AppliedRing.States.Points?.Bytes ?? 0)),
         ];
         (string Name, long Bytes)[] all =

@@ -70,7 +70,7 @@ public sealed class DivergenceTests
         {
             _harness.Crash(node);
             _harness.Start(node);
-            _harness.RunUntil(() => node.Core.Applied.Value >= 12);
+            _harness.RunUntil(() => node.Core.AppliedRing.Applied.Value >= 12);
         }
 
         Work(4);
@@ -197,6 +197,6 @@ public sealed class DivergenceTests
             Assert.Equal(CallStatus.Done, _harness.CallLeader(caller.Command(Ledger.Add, i)).Status);
         }
 
-        _harness.RunUntil(() => _harness.Nodes.All(node => node.Core.Applied == _harness.Leader?.Core.Applied));
+        _harness.RunUntil(() => _harness.Nodes.All(node => node.Core.AppliedRing.Applied == _harness.Leader?.Core.AppliedRing.Applied));
     }
 }

@@ -71,7 +71,7 @@ public sealed class WrongReplicaTests
         _wrong.Refutation = "the evidence";
 
         Assert.Contains("the evidence", Assert.Throws<GroupHaltedException>(() => _harness.Start(_wrong)).Message, StringComparison.Ordinal);
-        Assert.Equal(Slot.None, _wrong.Core.Applied);
+        Assert.Equal(Slot.None, _wrong.Core.AppliedRing.Applied);
     }
 
     /// <summary>Two that differ are no majority of three: going on would mean that one of them, and nobody knows which, answers from a wrong state.</summary>
@@ -111,7 +111,7 @@ public sealed class WrongReplicaTests
     public void Work_WrongStateWithRightAnswers_StopsAtTheNextSnapshot()
     {
         Work(Ledger.Add, 4);
-        ((Ledger)_wrong.Core.Peek("somekey")!).Value++;
+        ((Ledger)_wrong.Core.AppliedRing.States.Find("somekey")!).Value++;
         Work(Ledger.Append, 8);
 
         GroupHaltedException halted = Assert.Throws<GroupHaltedException>(() => Work(Ledger.Append, 40));
@@ -125,7 +125,7 @@ public sealed class WrongReplicaTests
     public void Start_FromASnapshotOfAWrongState_StopsAsSoonAsItMeetsTheOthers()
     {
         Work(Ledger.Add, 4);
-        ((Ledger)_wrong.Core.Peek("somekey")!).Value++;
+        ((Ledger)_wrong.Core.AppliedRing.States.Find("somekey")!).Value++;
         _wrong.HearsReports = false;
         Work(Ledger.Append, 40);
         Assert.NotNull(_wrong.Recovered.Snapshot);
@@ -151,7 +151,7 @@ public sealed class WrongReplicaTests
             Assert.Equal(CallStatus.Done, _harness.CallLeader(_caller.Command(method, i)).Status);
         }
 
-        _harness.RunUntil(() => _harness.Nodes.All(node => !node.IsUp || node.Core.Applied == _harness.Leader?.Core.Applied));
+        _harness.RunUntil(() => _harness.Nodes.All(node => !node.IsUp || node.Core.AppliedRing.Applied == _harness.Leader?.Core.AppliedRing.Applied));
     }
 
     private void Pass(int ticks)

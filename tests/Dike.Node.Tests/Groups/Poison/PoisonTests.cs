@@ -34,7 +34,7 @@ public sealed class PoisonTests
             harness.Crash(harness.Nodes[0]);
             harness.Start(harness.Nodes[0]);
             harness.Settle();
-            Assert.Null(harness.Nodes[0].Core.QuarantineReason);
+            Assert.Null(harness.Nodes[0].Core.Log.Loop.QuarantineReason);
         }
     }
 
@@ -43,9 +43,9 @@ public sealed class PoisonTests
     {
         (GroupHarness harness, HarnessNode node, Slot poison) = Quarantined();
 
-        Assert.Equal(poison.Value - 1, node.Core.Applied.Value);
-        Assert.Contains($"slot {poison}: Ledger.Add on key 'poisoned'", node.Core.QuarantineReason, StringComparison.Ordinal);
-        Assert.Contains("dike skip", node.Core.QuarantineReason, StringComparison.Ordinal);
+        Assert.Equal(poison.Value - 1, node.Core.AppliedRing.Applied.Value);
+        Assert.Contains($"slot {poison}: Ledger.Add on key 'poisoned'", node.Core.Log.Loop.QuarantineReason, StringComparison.Ordinal);
+        Assert.Contains("dike skip", node.Core.Log.Loop.QuarantineReason, StringComparison.Ordinal);
         CallResult refused = harness.CallAt(node, Calls.Query(Ledger.Read));
         Assert.Equal((CallStatus.NoQuorum, Outcome.NotApplied), (refused.Status, refused.Outcome));
         Assert.Contains("dike skip", refused.Message, StringComparison.Ordinal);
@@ -59,7 +59,7 @@ public sealed class PoisonTests
         node.IsUnclean = false;
         harness.Start(node);
 
-        Assert.NotNull(node.Core.QuarantineReason);
+        Assert.NotNull(node.Core.Log.Loop.QuarantineReason);
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class PoisonTests
         (GroupHarness harness, HarnessNode node, Slot poison) = Quarantined();
 
         Assert.Null(node.Skip(poison));
-        harness.RunUntil(() => node.Core.QuarantineReason is null);
+        harness.RunUntil(() => node.Core.Log.Loop.QuarantineReason is null);
 
         Assert.Equal(0, Calls.Value(harness.CallLeader(Calls.Query(Ledger.Read, "poisoned"))));
         Assert.Equal(15, Calls.Value(harness.CallLeader(Calls.Query(Ledger.Read))));
@@ -83,7 +83,7 @@ public sealed class PoisonTests
         Slot slot = new(harness.CallLeader(poison).Slot);
         HarnessNode node = Kill(harness, harness.Nodes[0], slot);
         node.Skip(slot);
-        harness.RunUntil(() => node.Core.QuarantineReason is null);
+        harness.RunUntil(() => node.Core.Log.Loop.QuarantineReason is null);
 
         CallResult retry = harness.CallLeader(poison);
 
@@ -100,7 +100,8 @@ public sealed class PoisonTests
         HarnessNode victim = Kill(harness, harness.Nodes.First(node => node != harness.ElectLeader()), slot);
 
         harness.CallLeader(harness.NewCaller().Command(Ledger.Add, 1));
-        harness.RunUntil(() => victim.Core.QuarantineReason is null && victim.Core.Applied == harness.ElectLeader().Core.Applied);
+        harness.RunUntil(
+            () => victim.Core.Log.Loop.QuarantineReason is null && victim.Core.AppliedRing.Applied == harness.ElectLeader().Core.AppliedRing.Applied);
 
         harness.HashOfAll();
         Assert.Equal(ApplyMark.None, victim.Mark);
@@ -118,7 +119,7 @@ public sealed class PoisonTests
         harness.CallLeader(harness.NewCaller().Command(Ledger.Add, 1));
         harness.RunUntil(() => !victim.IsUp);
         harness.Start(victim);
-        harness.RunUntil(() => victim.Core.QuarantineReason is not null);
+        harness.RunUntil(() => victim.Core.Log.Loop.QuarantineReason is not null);
         for (int command = 0; command < 5; command++)
         {
             harness.CallLeader(harness.NewCaller().Command(Ledger.Add, 1));
@@ -126,7 +127,7 @@ public sealed class PoisonTests
         }
 
         Assert.True(victim.IsUp);
-        Assert.NotNull(victim.Core.QuarantineReason);
+        Assert.NotNull(victim.Core.Log.Loop.QuarantineReason);
     }
 
     [Fact]
@@ -136,7 +137,7 @@ public sealed class PoisonTests
 
         Assert.Contains($"slot {poison} is", node.Retry(poison + 1), StringComparison.Ordinal);
         Assert.Null(node.Retry(poison));
-        harness.RunUntil(() => node.Core.QuarantineReason is null && node.Core.Applied == node.Core.Decided);
+        harness.RunUntil(() => node.Core.Log.Loop.QuarantineReason is null && node.Core.AppliedRing.Applied == node.Core.Log.Replica.Decided);
 
         Assert.Equal(1, Calls.Value(harness.CallLeader(Calls.Query(Ledger.Read, "poisoned"))));
         Assert.Equal(ApplyMark.None, node.Mark);
@@ -154,7 +155,7 @@ public sealed class PoisonTests
             Kill(harness, node, slot);
         }
 
-        Assert.All(harness.Nodes, node => Assert.NotNull(node.Core.QuarantineReason));
+        Assert.All(harness.Nodes, node => Assert.NotNull(node.Core.Log.Loop.QuarantineReason));
         HarnessNode away = harness.Leader ?? harness.Nodes[0];
         harness.Crash(away);
         for (int tick = 0; tick < 100; tick++)
@@ -166,7 +167,7 @@ public sealed class PoisonTests
         Assert.Null(harness.Leader);
         Assert.Null(harness.Nodes.First(node => node.IsUp).Skip(slot));
         harness.Start(away);
-        harness.RunUntil(() => harness.Nodes.All(node => node.Core.QuarantineReason is null));
+        harness.RunUntil(() => harness.Nodes.All(node => node.Core.Log.Loop.QuarantineReason is null));
 
         Assert.Equal(0, Calls.Value(harness.CallLeader(Calls.Query(Ledger.Read))));
         harness.HashOfAll();
@@ -189,7 +190,7 @@ public sealed class PoisonTests
     {
         (GroupHarness harness, HarnessNode node, Slot poison) = Quarantined();
         node.Skip(poison);
-        harness.RunUntil(() => node.Core.QuarantineReason is null);
+        harness.RunUntil(() => node.Core.Log.Loop.QuarantineReason is null);
         node.Skip(poison);
         harness.Settle();
         harness.Crash(node);
@@ -220,7 +221,7 @@ public sealed class PoisonTests
     }
 
     internal static void ApplyEverywhere(GroupHarness harness) =>
-        harness.RunUntil(() => harness.Nodes.All(node => node.Core.Applied == harness.Leader?.Core.Applied));
+        harness.RunUntil(() => harness.Nodes.All(node => node.Core.AppliedRing.Applied == harness.Leader?.Core.AppliedRing.Applied));
 
     /// <summary>Starts a node until it has found the slot that kills it.</summary>
     internal static HarnessNode Kill(GroupHarness harness, HarnessNode node, Slot poison)
@@ -234,10 +235,10 @@ public sealed class PoisonTests
         for (int start = 0; start < 10 && !node.IsUp; start++)
         {
             harness.Start(node);
-            harness.RunUntil(() => !node.IsUp || node.Core.QuarantineReason is not null);
+            harness.RunUntil(() => !node.IsUp || node.Core.Log.Loop.QuarantineReason is not null);
         }
 
-        Assert.NotNull(node.Core.QuarantineReason);
+        Assert.NotNull(node.Core.Log.Loop.QuarantineReason);
         node.DiesAt = Slot.None;
         return node;
     }

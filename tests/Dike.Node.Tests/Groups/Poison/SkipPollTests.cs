@@ -42,7 +42,7 @@ public sealed class SkipPollTests
 
         Assert.Contains($"Node '{survivor.Name}' has applied", RefusalAt(asked), StringComparison.Ordinal);
         Array.ForEach(others, node => node.Retry(_slot));
-        _harness.RunUntil(() => _harness.Nodes.All(node => node.Core.Applied >= _slot));
+        _harness.RunUntil(() => _harness.Nodes.All(node => node.Core.AppliedRing.Applied >= _slot));
         Assert.Equal(70, Balance);
     }
 
@@ -59,7 +59,7 @@ public sealed class SkipPollTests
 
         asked.GiveUp(away.Id);
         Assert.Null(asked.Skip(_slot));
-        _harness.RunUntil(() => asked.Core.Applied > _slot);
+        _harness.RunUntil(() => asked.Core.AppliedRing.Applied > _slot);
         Assert.Equal(100, Balance);
     }
 
@@ -69,7 +69,7 @@ public sealed class SkipPollTests
         Quarantine(_harness.Nodes);
 
         Assert.Null(Asked.Skip(_slot));
-        _harness.RunUntil(() => _harness.Nodes.All(node => node.Core.Applied > _slot));
+        _harness.RunUntil(() => _harness.Nodes.All(node => node.Core.AppliedRing.Applied > _slot));
 
         Assert.Equal(100, Balance);
         RestartAll();
@@ -90,9 +90,9 @@ public sealed class SkipPollTests
         Assert.Null(others[0].Retry(_slot));
         _harness.Settle();
 
-        Assert.Equal(_slot.Value - 1, others[0].Core.Applied.Value);
+        Assert.Equal(_slot.Value - 1, others[0].Core.AppliedRing.Applied.Value);
         _harness.HealAll();
-        _harness.RunUntil(() => _harness.Nodes.All(node => node.Core.Applied > _slot));
+        _harness.RunUntil(() => _harness.Nodes.All(node => node.Core.AppliedRing.Applied > _slot));
         Assert.Equal(100, Balance);
         _harness.HashOfAll();
     }
@@ -108,7 +108,7 @@ public sealed class SkipPollTests
 
         Assert.Null(asked.Retry(_slot));
 
-        _harness.RunUntil(() => asked.Core.Applied >= _slot);
+        _harness.RunUntil(() => asked.Core.AppliedRing.Applied >= _slot);
         Assert.Equal(70, Balance);
     }
 
@@ -120,7 +120,7 @@ public sealed class SkipPollTests
         Quarantine(_harness.Nodes);
         HarnessNode asked = Asked;
         Assert.Null(asked.Skip(_slot));
-        _harness.RunUntil(() => _harness.Nodes.All(node => node.Core.Applied > _slot));
+        _harness.RunUntil(() => _harness.Nodes.All(node => node.Core.AppliedRing.Applied > _slot));
         Assert.Contains(_harness.Nodes.Select(node => node.Recovered), log => log.Decided >= _slot && log.Log.Any(
             batch => batch.First > log.Decided && BatchCodec.SkippedSlot(batch) == _slot));
 
@@ -139,7 +139,7 @@ public sealed class SkipPollTests
         HarnessNode[] others = [.. _harness.Nodes.Where(node => node != survivor)];
         Quarantine(others);
         Assert.Null((others.FirstOrDefault(node => node.Core.IsLeader) ?? others[0]).Skip(_slot));
-        _harness.RunUntil(() => others.All(node => node.Core.Applied > _slot));
+        _harness.RunUntil(() => others.All(node => node.Core.AppliedRing.Applied > _slot));
 
         _harness.HealAll();
 
@@ -168,7 +168,7 @@ public sealed class SkipPollTests
 
     private string RefusalAt(HarnessNode node)
     {
-        _harness.RunUntil(() => node.Core.See(_slot).Refusal is not null);
-        return node.Core.See(_slot).Refusal!;
+        _harness.RunUntil(() => node.Core.Log.Orders.See(_slot).Refusal is not null);
+        return node.Core.Log.Orders.See(_slot).Refusal!;
     }
 }

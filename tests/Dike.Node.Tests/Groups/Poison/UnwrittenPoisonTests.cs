@@ -29,7 +29,7 @@ public sealed class UnwrittenPoisonTests
             Assert.True(++deaths < 10, $"it has died {deaths} times, and its log goes through {victim.Recovered.Last}, the poison is at {poison}");
         }
 
-        Assert.Contains($"slot {poison}: Ledger.Append on key 'poisoned'", victim.Core.QuarantineReason, StringComparison.Ordinal);
+        Assert.Contains($"slot {poison}: Ledger.Append on key 'poisoned'", victim.Core.Log.Loop.QuarantineReason, StringComparison.Ordinal);
         Assert.Contains("has applied", harness.ElectLeader().Skip(new Slot(poison)), StringComparison.Ordinal);
     }
 
@@ -48,7 +48,7 @@ public sealed class UnwrittenPoisonTests
 
         follower.HoldsSync = true;
         long slot = harness.CallLeader(caller.Command(Ledger.Add, 1)).Slot;
-        harness.RunUntil(() => follower.Core.Applied.Value >= slot);
+        harness.RunUntil(() => follower.Core.AppliedRing.Applied.Value >= slot);
 
         Assert.True(follower.Recovered.Last.Value < slot);
     }
@@ -59,7 +59,7 @@ public sealed class UnwrittenPoisonTests
         try
         {
             harness.Start(node);
-            harness.RunUntil(() => node.Core.QuarantineReason is not null);
+            harness.RunUntil(() => node.Core.Log.Loop.QuarantineReason is not null);
             return true;
         }
         catch (GroupHaltedException)

@@ -18,7 +18,7 @@ public sealed class GroupSnapshotsTests
     {
         var harness = new GroupHarness(3, options: Options);
         Append(harness, 40);
-        harness.RunUntil(() => harness.Nodes.All(node => node.Core.IsQuiet));
+        harness.RunUntil(() => harness.Nodes.All(node => node.Core.Log.IsQuiet));
 
         Assert.All(harness.Nodes, node =>
         {
@@ -36,7 +36,7 @@ public sealed class GroupSnapshotsTests
         Append(harness, 3);
         HarnessNode node = harness.Nodes[0];
         Assert.Null(node.Recovered.Snapshot);
-        Slot asked = node.Core.Applied;
+        Slot asked = node.Core.AppliedRing.Applied;
 
         Assert.Null(node.TakeSnapshot());
         harness.RunUntil(() => node.Recovered.Snapshot is not null);
@@ -102,7 +102,7 @@ public sealed class GroupSnapshotsTests
         harness.Crash(laggard);
         Append(harness, 40);
         harness.Start(laggard);
-        harness.RunUntil(() => laggard.Core.Applied == harness.Leader?.Core.Applied);
+        harness.RunUntil(() => laggard.Core.AppliedRing.Applied == harness.Leader?.Core.AppliedRing.Applied);
 
         Assert.True(laggard.Recovered.Snapshot!.Slot.Value > 20, $"{laggard.Recovered.Snapshot}");
         int largest = harness.Network.Sent.Where(packet => packet.IsOfGroup).Select(packet => packet.DecodeOfGroup()).OfType<SnapshotBlocks>().Max(blocks => blocks.Blocks.Sum(block => block.Bytes.Length));
@@ -123,10 +123,10 @@ public sealed class GroupSnapshotsTests
         HarnessNode laggard = harness.Nodes.First(node => !node.Core.IsLeader);
         harness.Crash(laggard);
         Append(harness, 40);
-        harness.RunUntil(() => harness.Nodes.All(node => !node.IsUp || node.Core.IsQuiet));
+        harness.RunUntil(() => harness.Nodes.All(node => !node.IsUp || node.Core.Log.IsQuiet));
 
         harness.Start(laggard);
-        harness.RunUntil(() => laggard.Core.Applied == harness.Leader?.Core.Applied);
+        harness.RunUntil(() => laggard.Core.AppliedRing.Applied == harness.Leader?.Core.AppliedRing.Applied);
 
         int[] given = [.. harness.Nodes.Select(node => harness.Network.Sent.Count(packet => packet.From == node.Id && packet.IsOfGroup && packet.DecodeOfGroup() is SnapshotBlocks { Blocks.Length: > 0 }))];
         Assert.All(harness.Nodes, node => Assert.Equal(node != laggard, given[node.Index] > 3));
@@ -139,15 +139,15 @@ public sealed class GroupSnapshotsTests
         var harness = new GroupHarness(3, options: Options);
         Append(harness, 10);
         HarnessNode leader = harness.Leader!;
-        harness.RunUntil(() => harness.Nodes.All(node => node.Core.IsQuiet));
-        SnapshotInfo own = leader.Core.Snapshot!;
+        harness.RunUntil(() => harness.Nodes.All(node => node.Core.Log.IsQuiet));
+        SnapshotInfo own = leader.Core.Log.Replica.Snapshot!;
         ReplicaId asker = harness.Nodes.First(node => node != leader).Id;
 
         leader.Receive(asker, new SnapshotBlockAsked(own.Slot, own.ContentHash + 1, 0, 1));
-        Assert.True(leader.Core.IsQuiet);
+        Assert.True(leader.Core.Log.IsQuiet);
 
         leader.Receive(asker, new SnapshotBlockAsked(own.Slot, own.ContentHash, 0, 1));
-        Assert.False(leader.Core.IsQuiet);
+        Assert.False(leader.Core.Log.IsQuiet);
     }
 
     /// <summary>Its own next start would find no state either, so it must not wait until a snapshot is due.</summary>
@@ -160,12 +160,12 @@ public sealed class GroupSnapshotsTests
         harness.Crash(laggard);
         Append(harness, 43);
         HarnessNode[] others = [.. harness.Nodes.Where(node => node.IsUp)];
-        Assert.All(others, node => Assert.True(node.Core.Applied > node.Recovered.Snapshot!.Slot));
+        Assert.All(others, node => Assert.True(node.Core.AppliedRing.Applied > node.Recovered.Snapshot!.Slot));
         Array.ForEach(others, node => node.Snapshots = new MemorySnapshotStore());
 
         harness.Start(laggard);
 
-        harness.RunUntil(() => laggard.Core.Applied == harness.Leader?.Core.Applied);
+        harness.RunUntil(() => laggard.Core.AppliedRing.Applied == harness.Leader?.Core.AppliedRing.Applied);
         harness.HashOfAll();
     }
 
@@ -189,7 +189,8 @@ public sealed class GroupSnapshotsTests
 
         Assert.True(BlocksTo(laggard), "no block was ever sent");
         harness.Crash(donor);
-        harness.RunUntil(() => laggard.Core.Applied == harness.Leader?.Core.Applied && laggard.Core.Applied.Value > 40);
+        harness.RunUntil(
+            () => laggard.Core.AppliedRing.Applied == harness.Leader?.Core.AppliedRing.Applied && laggard.Core.AppliedRing.Applied.Value > 40);
         harness.HashOfAll();
 
         bool BlocksTo(HarnessNode node) => harness.Network.Sent.Any(packet => packet.To == node.Id && packet.IsOfGroup && packet.DecodeOfGroup() is SnapshotBlocks { Blocks.Length: > 0 });
@@ -205,7 +206,7 @@ public sealed class GroupSnapshotsTests
         harness.Crash(laggard);
         Append(harness, 40);
         HarnessNode[] donors = [.. harness.Nodes.Where(node => node.IsUp)];
-        harness.RunUntil(() => donors.All(donor => donor.Core.IsQuiet));
+        harness.RunUntil(() => donors.All(donor => donor.Core.Log.IsQuiet));
         MemorySnapshotStore[] whole = [.. donors.Select(donor => donor.Snapshots)];
         Array.ForEach(donors, donor => donor.Snapshots = Damaged(donor.Snapshots, donor.Recovered.Snapshot!));
         laggard.HoldsSnapshotSaves = true;
@@ -222,7 +223,7 @@ public sealed class GroupSnapshotsTests
             donors[index].Snapshots = whole[index];
         }
 
-        harness.RunUntil(() => laggard.Core.Applied == harness.Leader?.Core.Applied);
+        harness.RunUntil(() => laggard.Core.AppliedRing.Applied == harness.Leader?.Core.AppliedRing.Applied);
         harness.HashOfAll();
     }
 

@@ -93,7 +93,7 @@ public sealed class OwnSnapshotTests
         Caller caller = harness.NewCaller();
         Call(harness, caller, "Put", 1);
         Call(harness, caller, "Plant", fault);
-        harness.RunUntil(() => node.Core.IsQuiet);
+        harness.RunUntil(() => node.Core.Log.IsQuiet);
         Assert.Null(node.TakeSnapshot());
         harness.RunUntil(() => node.Recovered.Snapshot is not null);
         harness.Crash(node);

@@ -31,11 +31,11 @@ public sealed class SnapshotDemandTests
         Assert.Contains("on its way", Ask(_leader), StringComparison.Ordinal);
         Assert.Contains("on its way", Ask(_second), StringComparison.Ordinal);
         Pass(20);
-        Assert.All(_harness.Nodes, node => Assert.Null(node.Core.Snapshot));
+        Assert.All(_harness.Nodes, node => Assert.Null(node.Core.Log.Replica.Snapshot));
 
         _first.HoldsSnapshotSaves = false;
-        _harness.RunUntil(() => _harness.Nodes.All(node => node.Core.Snapshot is not null));
-        Assert.Single(_harness.Nodes.Select(node => $"{node.Core.Snapshot}").Distinct());
+        _harness.RunUntil(() => _harness.Nodes.All(node => node.Core.Log.Replica.Snapshot is not null));
+        Assert.Single(_harness.Nodes.Select(node => $"{node.Core.Log.Replica.Snapshot}").Distinct());
     }
 
     [Fact]
@@ -43,19 +43,19 @@ public sealed class SnapshotDemandTests
     {
         Assert.Null(Ask(_first));
         Pass(20);
-        Assert.Null(_first.Core.Snapshot);
+        Assert.Null(_first.Core.Log.Replica.Snapshot);
 
         Assert.Null(Ask(_leader));
-        _harness.RunUntil(() => _harness.Nodes.All(node => node.Core.Snapshot is not null));
-        Slot common = _leader.Core.Snapshot!.Slot;
+        _harness.RunUntil(() => _harness.Nodes.All(node => node.Core.Log.Replica.Snapshot is not null));
+        Slot common = _leader.Core.Log.Replica.Snapshot!.Slot;
         Work();
         Assert.Null(Ask(_first));
         Pass(20);
-        Assert.Equal(common, _first.Core.Snapshot!.Slot);
+        Assert.Equal(common, _first.Core.Log.Replica.Snapshot!.Slot);
 
         Assert.Null(Ask(_first));
-        _harness.RunUntil(() => _first.Core.Snapshot.Slot > common);
-        Assert.Equal((common, common), (_second.Core.Snapshot!.Slot, _leader.Core.Snapshot.Slot));
+        _harness.RunUntil(() => _first.Core.Log.Replica.Snapshot.Slot > common);
+        Assert.Equal((common, common), (_second.Core.Log.Replica.Snapshot!.Slot, _leader.Core.Log.Replica.Snapshot.Slot));
     }
 
     /// <summary>Nothing is decided any more, but what is applied need not stay in the log.</summary>
@@ -66,9 +66,9 @@ public sealed class SnapshotDemandTests
 
         Assert.Null(Ask(_leader));
         Pass(1);
-        Assert.Null(_leader.Core.Snapshot);
+        Assert.Null(_leader.Core.Log.Replica.Snapshot);
         Assert.Null(Ask(_leader));
-        _harness.RunUntil(() => _leader.Core.Snapshot is not null);
+        _harness.RunUntil(() => _leader.Core.Log.Replica.Snapshot is not null);
     }
 
     private static string? Ask(HarnessNode node) => node.TakeSnapshot(isForced: false);

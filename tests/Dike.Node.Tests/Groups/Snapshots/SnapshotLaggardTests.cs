@@ -20,9 +20,10 @@ public sealed class SnapshotLaggardTests
         harness.Network.Slow = laggard.Id;
         harness.Start(laggard);
 
-        for (int commands = 0; laggard.Core.Applied.Value < leader.Core.Applied.Value - 8; commands++)
+        for (int commands = 0; laggard.Core.AppliedRing.Applied.Value < leader.Core.AppliedRing.Applied.Value - 8; commands++)
         {
-            Assert.True(commands < 300, $"{laggard.Name} has applied slot {laggard.Core.Applied}, the leader slot {leader.Core.Applied}");
+            Assert.True(commands < 300,
+                $"{laggard.Name} has applied slot {laggard.Core.AppliedRing.Applied}, the leader slot {leader.Core.AppliedRing.Applied}");
             Load(commands);
         }
 
@@ -57,7 +58,7 @@ public sealed class SnapshotLaggardTests
 
         for (int commands = 0; leader.Recovered.Snapshot!.Slot == first.Slot; commands++)
         {
-            Assert.True(commands < 100, $"the log still starts behind slot {first.Slot}, applied is slot {leader.Core.Applied}");
+            Assert.True(commands < 100, $"the log still starts behind slot {first.Slot}, applied is slot {leader.Core.AppliedRing.Applied}");
             harness.CallAt(leader, caller.Command(Ledger.Add, commands, "key-1"));
             harness.TickAll();
         }
@@ -109,12 +110,12 @@ public sealed class SnapshotLaggardTests
         SnapshotInfo first = leader.Recovered.Snapshot!;
 
         leader.MembersSupport(2, 4);
-        harness.RunUntil(() => leader.Core.Version.Number == 4);
+        harness.RunUntil(() => leader.Core.AppliedRing.Version.Number == 4);
         harness.Settle();
         Assert.Equal(first, leader.Recovered.Snapshot);
 
         laggard.HoldsSnapshotSaves = false;
-        harness.RunUntil(() => harness.Nodes.All(node => node.Recovered.Snapshot?.Slot == leader.Core.Applied));
+        harness.RunUntil(() => harness.Nodes.All(node => node.Recovered.Snapshot?.Slot == leader.Core.AppliedRing.Applied));
         Assert.Empty(leader.SnapshotNotices);
     }
 
@@ -126,7 +127,7 @@ public sealed class SnapshotLaggardTests
         harness.Crash(laggard);
         Caller caller = GroupSnapshotsTests.Append(harness, 30);
         HarnessNode leader = harness.Leader!;
-        harness.RunUntil(() => leader.Core.IsQuiet);
+        harness.RunUntil(() => leader.Core.Log.IsQuiet);
         laggard.HoldsSnapshotSaves = true;
         harness.Start(laggard);
         harness.RunUntil(() => laggard.UnsavedSnapshots == 1);

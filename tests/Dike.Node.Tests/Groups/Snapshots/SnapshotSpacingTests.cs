@@ -67,9 +67,9 @@ public sealed class SnapshotSpacingTests
             Assert.All(followers, follower => Assert.Null(follower.TakeSnapshot(isForced: false)));
         }
 
-        Assert.All(followers, follower => Assert.False(follower.Core.IsTakingSnapshot));
-        _harness.RunUntil(() => _harness.Nodes.All(node => node.Core.Snapshot!.Slot >= quiet && !node.Core.IsTakingSnapshot));
-        Assert.All(_harness.Nodes, node => Assert.Equal(quiet + 1, node.Core.Snapshot!.Slot));
+        Assert.All(followers, follower => Assert.False(follower.Core.Log.Snapshots.IsUnderWay));
+        _harness.RunUntil(() => _harness.Nodes.All(node => node.Core.Log.Replica.Snapshot!.Slot >= quiet && !node.Core.Log.Snapshots.IsUnderWay));
+        Assert.All(_harness.Nodes, node => Assert.Equal(quiet + 1, node.Core.Log.Replica.Snapshot!.Slot));
     }
 
     /// <returns>The snapshots that each replica has had meanwhile.</returns>
@@ -80,10 +80,10 @@ public sealed class SnapshotSpacingTests
         {
             Call(nameof(Storehouse.Empty), "busy", 0);
             _harness.TickAll();
-            _harness.RunUntil(() => !_harness.Nodes.Any(node => node.Core.IsTakingSnapshot));
-            foreach (HarnessNode node in _harness.Nodes.Where(node => node.Core.Snapshot is not null))
+            _harness.RunUntil(() => !_harness.Nodes.Any(node => node.Core.Log.Snapshots.IsUnderWay));
+            foreach (HarnessNode node in _harness.Nodes.Where(node => node.Core.Log.Replica.Snapshot is not null))
             {
-                taken[node.Index].Add(node.Core.Snapshot!);
+                taken[node.Index].Add(node.Core.Log.Replica.Snapshot!);
             }
         }
 

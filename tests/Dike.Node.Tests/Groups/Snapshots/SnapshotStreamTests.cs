@@ -29,7 +29,7 @@ public sealed class SnapshotStreamTests
     {
         _node.HoldsSnapshotWrites = true;
         Assert.Null(_node.TakeSnapshot());
-        long taken = _node.Core.Applied.Value;
+        long taken = _node.Core.AppliedRing.Applied.Value;
         _harness.RunUntil(() => _node.Core.View.SnapshotBlocks == DraftFeed.EnoughBlocks);
         Add(2);
         Assert.Equal(DraftFeed.EnoughBlocks, _node.Core.View.SnapshotBlocks);
@@ -50,14 +50,14 @@ public sealed class SnapshotStreamTests
     {
         int writes = 0;
         _node.Snapshots.Writing = () => _ = ++writes < 10 ? 0 : throw new DiskFullException("no space");
-        Assert.True(_node.Core.SpareLogBytes > 0);
+        Assert.True(_node.Core.Log.Snapshots.SpareLogBytes > 0);
         Assert.Null(_node.TakeSnapshot());
         _harness.RunUntil(() => _node.SnapshotNotices.Count > 0);
 
         Assert.Equal("no space", Assert.Single(_node.SnapshotNotices));
         Assert.Equal(10, writes);
         Assert.Null(_node.Recovered.Snapshot);
-        Assert.Equal(0, _node.Core.SpareLogBytes);
+        Assert.Equal(0, _node.Core.Log.Snapshots.SpareLogBytes);
 
         _node.Snapshots.Writing = () => { };
         Assert.Null(_node.TakeSnapshot());
@@ -76,7 +76,7 @@ public sealed class SnapshotStreamTests
         _node.Tick();
         var outputs = new GroupOutputs();
 
-        _node.Core.Halt(outputs);
+        _node.Core.Log.Halt(outputs);
 
         Assert.IsType<DropSnapshot>(Assert.Single(outputs.SnapshotRequests));
     }
@@ -117,7 +117,7 @@ public sealed class SnapshotStreamTests
         }
 
         laggard.Snapshots.Writing = () => { };
-        harness.RunUntil(() => laggard.Core.Applied == harness.Leader?.Core.Applied);
+        harness.RunUntil(() => laggard.Core.AppliedRing.Applied == harness.Leader?.Core.AppliedRing.Applied);
 
         Assert.NotNull(laggard.Recovered.Snapshot);
         harness.HashOfAll();
@@ -142,7 +142,7 @@ public sealed class SnapshotStreamTests
         // What was asked for before the store's first answer is written again, and the snapshot's completion counts as a write.
         long blocks = (laggard.Recovered.Snapshot!.Bytes + BlockBytes - 1) / BlockBytes;
         Assert.InRange(writes, 1, blocks - Before + Options.SnapshotWindowBlocks + 1);
-        harness.RunUntil(() => laggard.Core.Applied == harness.Leader?.Core.Applied);
+        harness.RunUntil(() => laggard.Core.AppliedRing.Applied == harness.Leader?.Core.AppliedRing.Applied);
         harness.HashOfAll();
     }
 
@@ -209,7 +209,7 @@ public sealed class SnapshotStreamTests
             harness.CallLeader(caller.Command(Ledger.Add, 1, $"key-{key}"));
         }
 
-        harness.RunUntil(() => harness.Leader!.Core is { IsQuiet: true, Snapshot: not null });
+        harness.RunUntil(() => harness.Leader!.Core is { Log.IsQuiet: true, Log.Replica.Snapshot: not null });
         return (harness, laggard);
     }
 

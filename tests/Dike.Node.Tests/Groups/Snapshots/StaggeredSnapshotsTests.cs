@@ -26,7 +26,7 @@ public sealed class StaggeredSnapshotsTests
         WorkUntil(Every);
         Pass(SnapshotTurn.TicksPerMember / 2);
         Assert.Equal((1, 0, 0), (_first.UnsavedSnapshots, _second.UnsavedSnapshots, _leader.UnsavedSnapshots));
-        Assert.All(_harness.Nodes, node => Assert.Null(node.Core.Snapshot));
+        Assert.All(_harness.Nodes, node => Assert.Null(node.Core.Log.Replica.Snapshot));
     }
 
     [Fact]
@@ -112,13 +112,13 @@ public sealed class StaggeredSnapshotsTests
         Assert.Equal((0, Every), (SlotOf(_first), SlotOf(_second)));
     }
 
-    private static long SlotOf(HarnessNode node) => node.Core.Snapshot?.Slot.Value ?? 0;
+    private static long SlotOf(HarnessNode node) => node.Core.Log.Replica.Snapshot?.Slot.Value ?? 0;
 
     private void WorkUntil(long slot)
     {
-        while (_leader.Core.Applied.Value < slot)
+        while (_leader.Core.AppliedRing.Applied.Value < slot)
         {
-            Work($"key-{_leader.Core.Applied.Value % 4}");
+            Work($"key-{_leader.Core.AppliedRing.Applied.Value % 4}");
         }
     }
 

@@ -67,6 +67,6 @@ public sealed class GroupClockTests
 
         CallResult result = _harness.CallAt(leader, _harness.NewCaller().Command(TransactionPart.Tag, 0) with { Arguments = delivery.Encode() });
 
-        Assert.Equal((CallStatus.Done, isKept ? sentAt : _harness.UtcTicks), (result.Status, leader.Core.LogTime));
+        Assert.Equal((CallStatus.Done, isKept ? sentAt : _harness.UtcTicks), (result.Status, leader.Core.AppliedRing.LogTime));
     }
 }

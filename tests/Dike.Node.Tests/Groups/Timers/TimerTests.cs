@@ -31,12 +31,12 @@ public sealed class TimerTests
     {
         var harness = new GroupHarness(1);
         (_, long due) = Schedule(harness, Ledger.AppendLater, 60);
-        GroupCore core = harness.ElectLeader().Core;
+        RingCore core = harness.ElectLeader().Core;
 
-        harness.RunUntil(() => core.IsQuiet);
+        harness.RunUntil(() => core.Log.IsQuiet);
 
-        Assert.False(core.HasDueTimer(new Moment(due - 1, harness.NowMs, 0)));
-        Assert.True(core.HasDueTimer(new Moment(due, harness.NowMs, 0)));
+        Assert.False(core.Log.HasDueTimer(new Moment(due - 1, harness.NowMs, 0)));
+        Assert.True(core.Log.HasDueTimer(new Moment(due, harness.NowMs, 0)));
     }
 
     [Fact]
@@ -47,11 +47,11 @@ public sealed class TimerTests
         Caller caller = harness.NewCaller();
         node.Submit([.. Enumerable.Range(0, TimerJob.MostAtOnce + 5).Select(_ => new Attempt(caller.Command(Ledger.AppendLater, 3)))]);
         harness.Settle();
-        Slot last = node.Core.Applied;
+        Slot last = node.Core.AppliedRing.Applied;
 
         harness.RunUntil(() => Tokens(harness).Length > 0);
 
-        Assert.Equal(TimerJob.MostAtOnce, node.Core.BatchAt(last + 1)!.Count);
+        Assert.Equal(TimerJob.MostAtOnce, node.Core.Log.Replica.BatchAt(last + 1)!.Count);
         long[] tokens = Tokens(harness);
         Assert.Equal(TimerJob.MostAtOnce + 5, tokens.Length);
         Assert.Equal(tokens.Order(), tokens);
@@ -94,15 +94,15 @@ public sealed class TimerTests
         HarnessNode[] others = [.. harness.Nodes.Where(node => node != leader)];
         Array.ForEach(others, node => node.ClockSkew = -TimeSpan.FromMinutes(1));
         harness.RunUntil(() => harness.UtcTicks + Tick >= due);
-        Slot last = leader.Core.Applied;
+        Slot last = leader.Core.AppliedRing.Applied;
         harness.NowMs += 50;
         leader.Tick();
         harness.Isolate(leader);
 
-        harness.RunUntil(() => others.All(node => node.Core.Applied > last));
+        harness.RunUntil(() => others.All(node => node.Core.AppliedRing.Applied > last));
         HarnessNode next = others.Single(node => node.Core.IsLeader);
         harness.HealAll();
-        harness.RunUntil(() => leader.Core.LeaderNode == next.Name);
+        harness.RunUntil(() => leader.Core.Log.Leadership.LeaderNode == next.Name);
         harness.Crash(next);
         harness.RunUntil(() => leader.Core.IsLeader);
 
@@ -184,7 +184,7 @@ public sealed class TimerTests
             harness.CallLeader(caller.Command(Ledger.Add, 1));
         }
 
-        harness.RunUntil(() => harness.Nodes.All(node => node.Core.Snapshot?.Slot.Value > set));
+        harness.RunUntil(() => harness.Nodes.All(node => node.Core.Log.Replica.Snapshot?.Slot.Value > set));
         Array.ForEach(harness.Nodes, harness.Crash);
         harness.NowMs += 60_000;
         Array.ForEach(harness.Nodes, harness.Start);
@@ -205,19 +205,20 @@ public sealed class TimerTests
         Schedule(harness, Ledger.AppendLater, 0);
         harness.RunUntil(() => Tokens(harness).Length > 0);
         HarnessNode node = harness.Nodes[0];
-        Slot poison = node.Core.Applied;
+        Slot poison = node.Core.AppliedRing.Applied;
         node.DiesAt = poison;
         harness.Crash(node);
         for (int start = 0; start < 10 && !node.IsUp; start++)
         {
             harness.Start(node);
-            harness.RunUntil(() => !node.IsUp || node.Core.QuarantineReason is not null);
+            harness.RunUntil(() => !node.IsUp || node.Core.Log.Loop.QuarantineReason is not null);
         }
 
-        Assert.Contains($"slot {poison}: Ledger.Append on key 'somekey', run by a timer", node.Core.QuarantineReason, StringComparison.Ordinal);
+        Assert.Contains(
+            $"slot {poison}: Ledger.Append on key 'somekey', run by a timer", node.Core.Log.Loop.QuarantineReason, StringComparison.Ordinal);
         node.DiesAt = Slot.None;
         Assert.Null(node.Skip(poison));
-        harness.RunUntil(() => node.Core.QuarantineReason is null);
+        harness.RunUntil(() => node.Core.Log.Loop.QuarantineReason is null);
         Pass(harness, 40);
         Assert.Empty(Tokens(harness));
     }

@@ -11,11 +11,11 @@ public sealed class AttemptTests : FastWorld
     public void Transact_NoConflict_AsksAllAtOnceAndTakesOneEntryAtTheCoordinator()
     {
         World.Holds = _ => true;
-        Paxos.Slot before = World.Of("1").Leader!.Core.Last;
+        Paxos.Slot before = World.Of("1").Leader!.Core.Log.Replica.Last;
         Call call = AddWithValues("1a", "2a", "3a");
         Attempt sent = World.Send(call);
         World.Step();
-        Assert.Equal((2, before), (World.Letters.Count, World.Of("1").Leader!.Core.Last));
+        Assert.Equal((2, before), (World.Letters.Count, World.Of("1").Leader!.Core.Log.Replica.Last));
 
         World.Holds = _ => false;
 
@@ -28,13 +28,13 @@ public sealed class AttemptTests : FastWorld
     [Fact]
     public void Transact_ManyOnOneKeyOfTheCoordinator_NeverLockItAndShareOneForget()
     {
-        Paxos.Slot before = World.Of("1").Leader!.Core.Last;
+        Paxos.Slot before = World.Of("1").Leader!.Core.Log.Replica.Last;
         Attempt[] all = [.. Enumerable.Range(1, 10).Select(token => World.Send(Append(token, "1a", $"2{token}")))];
 
         World.RunUntil(() => TableOf("1").IsLocked("1a") || World.IsQuiet);
 
         Assert.All(all, sent => Assert.Equal(CallStatus.Done, sent.Result.Status));
-        Assert.Equal(before + 11, World.Of("1").Leader!.Core.Last);
+        Assert.Equal(before + 11, World.Of("1").Leader!.Core.Log.Replica.Last);
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class AttemptTests : FastWorld
         World.Step();
 
         AssertEndsWith([1, 2, 3, 4, 5, 6], "2a");
-        Assert.Equal(5, World.Of("2").Leader!.Core.BatchAt(new Paxos.Slot(all[0].Result.Slot))?.Count);
+        Assert.Equal(5, World.Of("2").Leader!.Core.Log.Replica.BatchAt(new Paxos.Slot(all[0].Result.Slot))?.Count);
     }
 
     [Theory]

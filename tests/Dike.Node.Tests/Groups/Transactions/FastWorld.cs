@@ -39,9 +39,9 @@ public abstract class FastWorld
     private protected void RestartFromSnapshots(string key)
     {
         GroupHarness group = World.Of(key);
-        group.RunUntil(() => group.Nodes.All(node => node.Core.Applied == group.Leader!.Core.Last));
+        group.RunUntil(() => group.Nodes.All(node => node.Core.AppliedRing.Applied == group.Leader!.Core.Log.Replica.Last));
         Assert.All(group.Nodes, node => Assert.Null(node.TakeSnapshot()));
-        group.RunUntil(() => group.Nodes.All(node => node.Core.Snapshot?.Slot == node.Core.Applied));
+        group.RunUntil(() => group.Nodes.All(node => node.Core.Log.Replica.Snapshot?.Slot == node.Core.AppliedRing.Applied));
         Array.ForEach(group.Nodes, group.Crash);
         Array.ForEach(group.Nodes, group.Start);
     }

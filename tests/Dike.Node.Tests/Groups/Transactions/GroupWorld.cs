@@ -50,7 +50,8 @@ internal sealed class GroupWorld(int seed, GroupOptions options, params int[] si
     /// <summary>Which ones it loses, so that their senders hear that no answer has come.</summary>
     public Predicate<Letter> Loses { get; set; } = _ => false;
 
-    public bool IsQuiet => Letters.All(letter => letter.HasEnded) && Groups.All(group => group.Calls.Count == 0 && group.Leader is { Core.IsQuiet: true });
+    public bool IsQuiet =>
+        Letters.All(letter => letter.HasEnded) && Groups.All(group => group.Calls.Count == 0 && group.Leader is { Core.Log.IsQuiet: true });
 
     public GroupHarness Of(string key) => Groups[Transact.GroupOf(key) - 1];
 

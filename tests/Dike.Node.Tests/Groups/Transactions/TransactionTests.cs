@@ -74,10 +74,10 @@ public sealed class TransactionTests
         Attempt transaction = _world.Send(Append(7, "1a", "2a"));
         _world.RunUntil(() => _world.Letters.Count > 0);
         HarnessNode leader = _world.Groups[0].Leader!;
-        (Paxos.Slot before, leader.HasSpace, _world.Holds) = (leader.Core.Decided, false, _ => false);
+        (Paxos.Slot before, leader.HasSpace, _world.Holds) = (leader.Core.Log.Replica.Decided, false, _ => false);
 
         _world.RunUntil(() => _world.Letters.Any(letter => letter is { Said.Message: AskCoordinator, HasEnded: true }));
-        Assert.Equal((before, false), (leader.Core.Decided, transaction.IsAnswered));
+        Assert.Equal((before, false), (leader.Core.Log.Replica.Decided, transaction.IsAnswered));
 
         leader.HasSpace = true;
         Assert.Equal(CallStatus.Done, _world.Await(transaction).Status);
@@ -151,7 +151,7 @@ public sealed class TransactionTests
         foreach (GroupHarness group in _world.Groups[..2])
         {
             Assert.All(group.Nodes, node => Assert.Null(node.TakeSnapshot()));
-            group.RunUntil(() => group.Nodes.All(node => node.Core.Snapshot?.Slot == node.Core.Applied));
+            group.RunUntil(() => group.Nodes.All(node => node.Core.Log.Replica.Snapshot?.Slot == node.Core.AppliedRing.Applied));
             Array.ForEach(group.Nodes, group.Crash);
             Array.ForEach(group.Nodes, group.Start);
         }
@@ -238,11 +238,11 @@ public sealed class TransactionTests
         _world.Holds = _ => true;
         Attempt transaction = _world.Send(Append(700, "1a", "2a"));
         _world.Step();
-        GroupCore leader = _world.Groups[0].Leader!.Core;
-        (long due, Paxos.Slot applied) = (_world.Groups[0].NowMs + 2_000, leader.Applied);
+        RingCore leader = _world.Groups[0].Leader!.Core;
+        (long due, Paxos.Slot applied) = (_world.Groups[0].NowMs + 2_000, leader.AppliedRing.Applied);
 
         _world.RunUntil(() => _world.Groups[0].NowMs > due);
-        Assert.Equal(applied, leader.Applied);
+        Assert.Equal(applied, leader.AppliedRing.Applied);
         _world.Holds = _ => false;
         _world.Await(transaction);
         _world.RunUntil(() => _world.IsQuiet);
@@ -278,11 +278,13 @@ public sealed class TransactionTests
     {
         _world.Call(Append(7, "1a", "3a"));
         _world.RunUntil(() => _world.IsQuiet);
-        GroupCore participant = _world.Groups[2].Leader!.Core;
+        RingCore participant = _world.Groups[2].Leader!.Core;
 
-        Assert.Contains("the decision of a transaction", participant.See(participant.Applied).Obstacle, StringComparison.Ordinal);
-        Assert.Matches("^a transaction with Ledger.Append on key '3a'", participant.See(new Paxos.Slot(participant.Applied.Value - 1)).Holds);
-        Assert.Null(participant.See(new Paxos.Slot(participant.Applied.Value - 1)).Obstacle);
+        Assert.Contains(
+            "the decision of a transaction", participant.Log.Orders.See(participant.AppliedRing.Applied).Obstacle, StringComparison.Ordinal);
+        Assert.Matches("^a transaction with Ledger.Append on key '3a'",
+            participant.Log.Orders.See(new Paxos.Slot(participant.AppliedRing.Applied.Value - 1)).Holds);
+        Assert.Null(participant.Log.Orders.See(new Paxos.Slot(participant.AppliedRing.Applied.Value - 1)).Obstacle);
     }
 
     private Call Append(long token, params string[] keys) => _caller.Send([.. keys.Select(key => Step(Ledger.Append, key, token))]);

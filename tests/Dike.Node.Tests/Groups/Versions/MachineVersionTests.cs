@@ -14,11 +14,11 @@ public sealed class MachineVersionTests
         GroupHarness harness = Harness(3, new LedgerBuild(4, 2));
         HarnessNode leader = harness.ElectLeader();
         harness.Settle();
-        Assert.Equal(0, leader.Core.Version.Number);
+        Assert.Equal(0, leader.Core.AppliedRing.Version.Number);
 
         Assert.Equal(4, Tell(harness));
 
-        Assert.Equal(4, leader.Core.Version.Number);
+        Assert.Equal(4, leader.Core.AppliedRing.Version.Number);
     }
 
     [Fact]
@@ -29,7 +29,7 @@ public sealed class MachineVersionTests
 
         Assert.Equal(3, Tell(harness));
         harness.HashOfAll();
-        Assert.All(harness.Nodes, node => Assert.Equal(3, node.Core.Version.Number));
+        Assert.All(harness.Nodes, node => Assert.Equal(3, node.Core.AppliedRing.Version.Number));
     }
 
     [Fact]
@@ -41,12 +41,12 @@ public sealed class MachineVersionTests
         HarnessNode leader = harness.ElectLeader();
 
         leader.MembersSupport(2, 4);
-        harness.RunUntil(() => leader.Core.Version.Number == 4);
-        Slot raised = leader.Core.Applied;
+        harness.RunUntil(() => leader.Core.AppliedRing.Version.Number == 4);
+        Slot raised = leader.Core.AppliedRing.Applied;
         harness.TickAll();
         harness.Settle();
 
-        Assert.Equal(raised, leader.Core.Applied);
+        Assert.Equal(raised, leader.Core.AppliedRing.Applied);
         Assert.Equal(4, Tell(harness));
     }
 
@@ -61,12 +61,12 @@ public sealed class MachineVersionTests
         harness.ElectLeader().MembersSupport(2, 3);
         Tell(harness);
         HarnessNode leader = harness.ElectLeader();
-        Slot applied = leader.Core.Applied;
+        Slot applied = leader.Core.AppliedRing.Applied;
 
         leader.MembersSupport(highestMin, lowest, areAllKnown);
         harness.Settle();
 
-        Assert.Equal((3, applied), (leader.Core.Version.Number, leader.Core.Applied));
+        Assert.Equal((3, applied), (leader.Core.AppliedRing.Version.Number, leader.Core.AppliedRing.Applied));
     }
 
     [Fact]
@@ -78,10 +78,10 @@ public sealed class MachineVersionTests
         harness.Crash(gone);
 
         Assert.Equal(4, Tell(harness));
-        harness.RunUntil(() => old.Core.StalledReason is not null);
+        harness.RunUntil(() => old.Core.Log.Loop.StalledReason is not null);
 
-        Assert.Contains("version 4 of Ledger; this build applies versions 2 to 3", old.Core.StalledReason, StringComparison.Ordinal);
-        Assert.Null(old.Core.Peek("somekey"));
+        Assert.Contains("version 4 of Ledger; this build applies versions 2 to 3", old.Core.Log.Loop.StalledReason, StringComparison.Ordinal);
+        Assert.Null(old.Core.AppliedRing.States.Find("somekey"));
         CallResult stale = harness.CallAt(old, Calls.Query(Ledger.Read, consistency: Consistency.Stale));
         Assert.Equal(CallStatus.NotLeader, stale.Status);
     }
@@ -96,12 +96,12 @@ public sealed class MachineVersionTests
         HarnessNode old = Restart(harness, harness.Nodes.First(node => !node.Core.IsLeader), new LedgerBuild(3, 2));
         HarnessNode leader = harness.ElectLeader();
         leader.MembersSupport(2, 4);
-        harness.RunUntil(() => old.Core.StalledReason is not null && old.Core.Applied == leader.Core.Applied);
+        harness.RunUntil(() => old.Core.Log.Loop.StalledReason is not null && old.Core.AppliedRing.Applied == leader.Core.AppliedRing.Applied);
 
-        harness.RunUntil(() => leader.Core.Snapshot is not null && old.Core.Snapshot is not null);
+        harness.RunUntil(() => leader.Core.Log.Replica.Snapshot is not null && old.Core.Log.Replica.Snapshot is not null);
 
-        Assert.Equal(leader.Core.Applied, leader.Core.Snapshot!.Slot);
-        Assert.Equal(leader.Core.Snapshot, old.Core.Snapshot);
+        Assert.Equal(leader.Core.AppliedRing.Applied, leader.Core.Log.Replica.Snapshot!.Slot);
+        Assert.Equal(leader.Core.Log.Replica.Snapshot, old.Core.Log.Replica.Snapshot);
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class MachineVersionTests
         GroupHarness harness = Harness(3, new LedgerBuild(4, 2));
         HarnessNode old = Restart(harness, harness.Nodes[1], new LedgerBuild(3, 2));
         Tell(harness);
-        harness.RunUntil(() => old.Core.StalledReason is not null);
+        harness.RunUntil(() => old.Core.Log.Loop.StalledReason is not null);
         harness.Crash(harness.ElectLeader());
 
         HarnessNode next = harness.ElectLeader();
@@ -125,13 +125,13 @@ public sealed class MachineVersionTests
         GroupHarness harness = Harness(3, new LedgerBuild(4, 2));
         HarnessNode old = Restart(harness, harness.Nodes[2], new LedgerBuild(3, 2));
         harness.CallLeader(harness.NewCaller().Command(Ledger.Add, 15));
-        harness.RunUntil(() => old.Core.StalledReason is not null);
+        harness.RunUntil(() => old.Core.Log.Loop.StalledReason is not null);
 
         Restart(harness, old, new LedgerBuild(4, 2));
 
-        Assert.Null(old.Core.StalledReason);
+        Assert.Null(old.Core.Log.Loop.StalledReason);
         harness.HashOfAll();
-        Assert.Equal(15, ((Ledger)old.Core.Peek("somekey")!).Value);
+        Assert.Equal(15, ((Ledger)old.Core.AppliedRing.States.Find("somekey")!).Value);
     }
 
     [Fact]
@@ -141,9 +141,9 @@ public sealed class MachineVersionTests
         Tell(harness);
 
         Restart(harness, harness.Nodes[0], new LedgerBuild(6, 5));
-        harness.RunUntil(() => harness.Nodes[0].Core.StalledReason is not null);
+        harness.RunUntil(() => harness.Nodes[0].Core.Log.Loop.StalledReason is not null);
 
-        Assert.Contains("a build of Ledger that still applies version 3", harness.Nodes[0].Core.StalledReason, StringComparison.Ordinal);
+        Assert.Contains("a build of Ledger that still applies version 3", harness.Nodes[0].Core.Log.Loop.StalledReason, StringComparison.Ordinal);
         CallResult refused = harness.CallAt(harness.Nodes[0], harness.NewCaller().Command(Ledger.Add, 1));
         Assert.Equal((CallStatus.NoQuorum, Outcome.NotApplied), (refused.Status, refused.Outcome));
         Assert.Contains("still applies version 3", refused.Message, StringComparison.Ordinal);
@@ -157,7 +157,7 @@ public sealed class MachineVersionTests
         harness.CallLeader(old);
         HarnessNode node = Restart(harness, harness.Nodes[0], new LedgerBuild(4, 2));
         node.MembersSupport(2, 4);
-        harness.RunUntil(() => node.Core.Version.Number == 4);
+        harness.RunUntil(() => node.Core.AppliedRing.Version.Number == 4);
         Restart(harness, node, new LedgerBuild(4, 2));
 
         Assert.Equal(3, Calls.Value(harness.CallLeader(old)));
@@ -241,7 +241,7 @@ public sealed class MachineVersionTests
         node.Snapshots.Writing = () => throw new DiskFullException("no space");
 
         node.MembersSupport(2, 4);
-        harness.RunUntil(() => node.Core.Version.Number == 4 && node.Core.IsQuiet && !node.Core.IsTakingSnapshot);
+        harness.RunUntil(() => node.Core.AppliedRing.Version.Number == 4 && node.Core.Log.IsQuiet && !node.Core.Log.Snapshots.IsUnderWay);
 
         Assert.Equal(4, Tell(harness));
         Assert.Equal(["no space", "no space"], node.SnapshotNotices);

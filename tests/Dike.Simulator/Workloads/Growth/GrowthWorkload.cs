@@ -87,8 +87,8 @@ internal sealed class GrowthWorkload(int seed) : Workload(seed)
         await ScanAsync(run).ConfigureAwait(true);
     }
 
-    private static bool IsDelivering(GroupCore replica) =>
-        replica is { Machine: nameof(Courier), Members.Role: Paxos.ReplicaRole.Voter, AppliedRing.Timers.Count: > 0 };
+    private static bool IsDelivering(RingCore replica) =>
+        replica is { Machine: nameof(Courier), Log.Members.Role: Paxos.ReplicaRole.Voter, AppliedRing.Timers.Count: > 0 };
 
     /// <summary>A node whose clock is far ahead gives its clients sessions that every group refuses. No other session may be refused.</summary>
     private static bool HasSessionOfWrongClock(SimulationContext run, DikeException error) =>

@@ -59,7 +59,7 @@ internal sealed class Splitter(SimulationContext run)
     {
         foreach (RingRoute ring in run.Cluster.Rings.Where(ring => !ring.Earlier.IsEmpty))
         {
-            foreach (GroupCore replica in run.Cluster.Replicas.Where(replica => replica.Description.Ring == ring.Name))
+            foreach (RingCore replica in run.Cluster.Replicas.Where(replica => replica.Description.Ring == ring.Name))
             {
                 int group = replica.Description.Group.Value;
                 string? foreign = replica.AppliedRing.States.Keys.FirstOrDefault(key => ring.Partitions[ring.PartitionOf(key)].Group != group);

@@ -21,7 +21,7 @@ internal sealed class TombstoneCheck(SimulationContext run, string ring)
     /// <summary>The ring must have begun with one partition.</summary>
     public void CheckDescendants()
     {
-        foreach (GroupCore replica in run.Cluster.Replicas.Where(replica => replica.Description.Ring == ring))
+        foreach (RingCore replica in run.Cluster.Replicas.Where(replica => replica.Description.Ring == ring))
         {
             if (replica.AppliedRing.Tables.Lineage is not { } lineage)
             {

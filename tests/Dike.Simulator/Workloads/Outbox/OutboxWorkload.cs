@@ -116,8 +116,8 @@ internal sealed class OutboxWorkload(int seed) : Workload(seed)
             await PauseAsync(run, 100).ConfigureAwait(true);
         }
 
-        static bool IsBusy(Node.Groups.GroupCore replica) => replica.Members.Role == Paxos.ReplicaRole.Voter
-            && (replica.AppliedRing.Outbox.HasWork || replica.HasOpenTransactions || replica.Applied < replica.Last
+        static bool IsBusy(Node.Groups.RingCore replica) => replica.Log.Members.Role == Paxos.ReplicaRole.Voter
+            && (replica.AppliedRing.Outbox.HasWork || replica.HasOpenTransactions || replica.AppliedRing.Applied < replica.Log.Replica.Last
                 || replica.AppliedRing.Timers.Schedules > 0);
     }
 

@@ -51,7 +51,7 @@ internal sealed class SessionWorkload(int seed) : Workload(seed)
         }
     }
 
-    private static bool HasFewSessions(GroupCore replica) => replica.AppliedRing.Sessions.Bytes < SessionExpiryJob.LeastBytes;
+    private static bool HasFewSessions(RingCore replica) => replica.AppliedRing.Sessions.Bytes < SessionExpiryJob.LeastBytes;
 
     /// <summary>A client never frees the ticket of an id that its caller has chosen, so that caller leaves like one that is killed.</summary>
     private static async Task CheckLapseAsync(SimulationContext run)

@@ -113,7 +113,7 @@ internal sealed class TimeWorkload(int seed) : Workload(seed)
             await CheckGongsAsync(run).ConfigureAwait(true);
         }
 
-        static bool IsBusy(Node.Groups.GroupCore replica) => replica.Machine == nameof(Locker) && replica.Members.Role == Paxos.ReplicaRole.Voter
+        static bool IsBusy(Node.Groups.RingCore replica) => replica.Machine == nameof(Locker) && replica.Log.Members.Role == Paxos.ReplicaRole.Voter
             && (replica.AppliedRing.Outbox.HasWork || replica.HasOpenTransactions || replica.AppliedRing.States.Keys.Any(key => key != Locker.Office));
     }
 

@@ -13,7 +13,7 @@ internal sealed class SignalClerk(SimulationContext run)
     /// <summary>The number of the guest in each dead letter that the <see cref="Tab"/> has had.</summary>
     public IEnumerable<int> Guests => _guests.Values;
 
-    private IEnumerable<(GroupCore Replica, OutboxItem Letter)> Letters =>
+    private IEnumerable<(RingCore Replica, OutboxItem Letter)> Letters =>
         from replica in run.Cluster.Replicas
         where replica.IsLeader
         from letter in replica.AppliedRing.Outbox.DeadLetters.All
@@ -23,7 +23,7 @@ internal sealed class SignalClerk(SimulationContext run)
     public async Task SweepAsync()
     {
         List<string> ids = [];
-        foreach ((GroupCore replica, OutboxItem letter) in Letters)
+        foreach ((RingCore replica, OutboxItem letter) in Letters)
         {
             ids.Add(new OutboxEntryId(replica.AppliedRing.Description.Group.Value, letter.Sequence).ToString());
             if (replica.Machine == nameof(Tab))

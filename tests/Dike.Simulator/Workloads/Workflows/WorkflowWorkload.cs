@@ -152,8 +152,8 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
             await run.Cluster.UntilAsync("the workflows to leave no call or timer", () => run.Cluster.Replicas.All(IsIdle)).ConfigureAwait(true);
         }
 
-        static bool IsIdle(Node.Groups.GroupCore replica) =>
-            replica.Members.Role != Paxos.ReplicaRole.Voter || replica.AppliedRing is { Outbox.HasWork: false, Timers.Count: 0 };
+        static bool IsIdle(Node.Groups.RingCore replica) =>
+            replica.Log.Members.Role != Paxos.ReplicaRole.Voter || replica.AppliedRing is { Outbox.HasWork: false, Timers.Count: 0 };
     }
 
     /// <summary>That node continues suspended runs wherever it can. The others lose theirs at random and replay, and all must agree.</summary>

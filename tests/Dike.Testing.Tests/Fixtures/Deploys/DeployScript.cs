@@ -79,7 +79,7 @@ internal sealed class DeployScript
         }
     }
 
-    public static GroupCore ReplicaOn(VirtualNode node) => node.ReplicaOf(1)!;
+    public static RingCore ReplicaOn(VirtualNode node) => node.ReplicaOf(1)!;
 
     public Task<long> PayAsync(int amount, string key = "key") => Client.Wallet(key).PayAsync(amount, CancellationToken.None);
 
@@ -119,7 +119,7 @@ internal sealed class DeployScript
 
     public async Task<string> RefusalAsync(VirtualNode node)
     {
-        await Cluster.UntilAsync("a refusal", () => node.ReplicaOf(1)?.Deploy.Status?.Stage == DeployStage.Refused);
-        return ReplicaOn(node).Deploy.Status!.Text;
+        await Cluster.UntilAsync("a refusal", () => node.ReplicaOf(1)?.Log.Deploy.Status?.Stage == DeployStage.Refused);
+        return ReplicaOn(node).Log.Deploy.Status!.Text;
     }
 }
