@@ -21,6 +21,9 @@ public sealed class LayersTests
         "src/Dike.Node/Groups",
         "Messages Disk Divergence Poison Model Members Log Watches Calls Versions Copies Leader Snapshots Deploys Outbox Timers Events "
         + "Unique Transactions Core")]
+    [InlineData(
+        "src/Dike.Node/Shards",
+        "Heap Handlers Links Inputs Replicas Setup Journal Peers Memory Poison Divergence Deploys Backup Outputs Opening Status Scaling Loop")]
     [InlineData("src/Dike.Sql", "Engine Columns Tables Statements Output Tool")]
     public void Folders_UseOnlyLowerOnes(string project, string order)
     {

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Dike.Cli.Status;
 using Dike.Node.Network;
-using Dike.Node.Shards.Scaling;
+using Dike.Node.Shards;
 
 namespace Dike.Cli.Dev;
 

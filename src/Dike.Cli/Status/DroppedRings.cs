@@ -1,4 +1,4 @@
-using Dike.Node.Shards.Scaling;
+using Dike.Node.Shards;
 
 namespace Dike.Cli.Status;
 

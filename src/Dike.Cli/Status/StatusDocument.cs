@@ -1,5 +1,5 @@
 using System.Globalization;
-using Dike.Node.Shards.Scaling;
+using Dike.Node.Shards;
 
 namespace Dike.Cli.Status;
 

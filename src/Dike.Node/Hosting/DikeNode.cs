@@ -55,7 +55,7 @@ public sealed class DikeNode : IAsyncDisposable
     internal Guid ClusterId => _runtime.ClusterId;
 
     /// <summary>Null until the node belongs to a cluster.</summary>
-    internal Shards.Backup.RestoreGate? RestoreGate => _runtime.Member?.Shard.RestoreGate;
+    internal Shards.RestoreGate? RestoreGate => _runtime.Member?.Shard.RestoreGate;
 
     /// <inheritdoc cref="NodeRuntime.StalledReason"/>
     internal string? StalledReason => _runtime.StalledReason;

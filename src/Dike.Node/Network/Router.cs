@@ -70,7 +70,7 @@ internal sealed class Router(string node, ShardQueue queue, RingRequests rings, 
             : queue.Polls.Admit(node, sink, call);
         if (admitted is { } ticket && queue.PostCall(new CallReceived(ticket, call)) is { } limit)
         {
-            Dispatch.AnswerAndCount(node, ticket, Answer.Overloaded(ticket, limit) with { Status = ShardQueue.StatusOf(limit) });
+            Answers.SendAndCount(node, ticket, Answer.Overloaded(ticket, limit) with { Status = ShardQueue.StatusOf(limit) });
         }
     }
 

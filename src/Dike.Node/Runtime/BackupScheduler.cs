@@ -1,7 +1,7 @@
 using Dike.Client;
 using Dike.Node.Backups;
 using Dike.Node.Diagnostics;
-using Dike.Node.Shards.Backup;
+using Dike.Node.Shards;
 using Dike.Wire;
 
 namespace Dike.Node.Runtime;

@@ -3,7 +3,7 @@ using Dike.Client;
 using Dike.Node.Diagnostics;
 using Dike.Node.Directory;
 using Dike.Node.Identity;
-using Dike.Node.Shards.Scaling;
+using Dike.Node.Shards;
 
 namespace Dike.Node.Runtime;
 

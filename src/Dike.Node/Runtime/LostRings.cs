@@ -1,6 +1,6 @@
 using Dike.Client;
 using Dike.Node.Directory;
-using Dike.Node.Shards.Scaling;
+using Dike.Node.Shards;
 using Dike.Wire;
 
 namespace Dike.Node.Runtime;

@@ -2,7 +2,6 @@ using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Node.Shards;
-using Dike.Node.Shards.Scaling;
 using Dike.Paxos;
 using Dike.Storage;
 using Microsoft.Extensions.Logging;

@@ -22,7 +22,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
     private static readonly TimeSpan ProbePatience = TimeSpan.FromSeconds(1);
 
     private readonly NodeStore _store;
-    private readonly ShardLoop _loop;
+    private readonly NodeLoop _loop;
     private readonly PeerDialers _dialers;
     private readonly CancellationTokenSource _replies;
     private readonly ApplyMarks _marks;
@@ -36,7 +36,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
 
     private MemberRuntime(
         NodeStore store, ApplyMarks marks, BuildAdmission checks, SnapshotRunner snapshots, EntryReads reads, DiskProbe probe, ShardQueue queue,
-        Shard shard, ShardLoop loop, HandlerPatrol patrol, GroupClient caller, PeerDialers dialers, CancellationTokenSource replies)
+        Shard shard, NodeLoop loop, HandlerPatrol patrol, GroupClient caller, PeerDialers dialers, CancellationTokenSource replies)
     {
         _patrol = patrol;
         _caller = caller;
@@ -298,7 +298,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         });
         var pacer = new CollectionPacer(options.CollectionPause, new ProcessCollector());
         Func<bool, bool> write = threads.WakeBefore(store.Write);
-        var loop = new ShardLoop(name, shard, parts.Queue, options.HeartbeatInterval, pacer, write, error => onFailed(error, error is IOException))
+        var loop = new NodeLoop(name, shard, parts.Queue, options.HeartbeatInterval, pacer, write, error => onFailed(error, error is IOException))
         {
             Platform = options.Platform,
         };

@@ -6,7 +6,6 @@ using Dike.Node.Founding;
 using Dike.Node.Identity;
 using Dike.Node.Network;
 using Dike.Node.Shards;
-using Dike.Node.Shards.Scaling;
 using Dike.Security;
 using Dike.Storage;
 using Dike.Transport;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Dike.Node.Groups;
-using Dike.Node.Shards;
+using Dike.Node.Shards.Scaling;
 using Dike.Paxos;
 
 namespace Dike.Node.Tests.Shards;

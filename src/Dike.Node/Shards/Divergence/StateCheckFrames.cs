@@ -47,3 +47,8 @@ internal sealed record StateCheckAnswer(int Group, ulong CheckId, long Slot, str
         return answer.Slot >= 1 && answer.StateHash.Length > 0 ? answer : throw new InvalidFrameException("a state check has no slot or no hash");
     }
 }
+
+/// <summary>A member asks for the result of a state check.</summary>
+internal sealed record StateCheckAsked(int Member, long Link, StateCheckQuestion Question) : ShardInput;
+
+internal sealed record StateCheckAnswered(int Member, long Link, StateCheckAnswer Answer) : ShardInput;

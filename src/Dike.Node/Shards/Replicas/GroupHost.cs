@@ -17,7 +17,6 @@ internal sealed class GroupHost
     private const int MaxPlaces = 64;
 
     private readonly Queue<SendAfterSync> _waitingSends = new();
-    private readonly List<PeerEnvelope> _answersForOthers = [];
     private readonly Func<string, int> _placeOf;
     private readonly SortedDictionary<ReplicaId, int> _places = [];
     private readonly Action<GroupHost, Exception> _onHalted;
@@ -108,6 +107,9 @@ internal sealed class GroupHost
     public GroupRecords Records { get; }
 
     public GroupOutputs Outputs { get; }
+
+    /// <summary>Answers of this turn to messages for a replica that is not here.</summary>
+    public List<PeerEnvelope> AnswersForOthers { get; } = [];
 
     public GroupDescription Description => _core.Description;
 
@@ -237,7 +239,8 @@ internal sealed class GroupHost
         else if (envelope.Own is SnapshotBlockAsked asked && !IsHalted)
         {
             // The node is up, so the asker would go on waiting for a replica that does not exist.
-            _answersForOthers.Add(new PeerEnvelope(envelope.Group, envelope.To, envelope.From, null, new SnapshotBlocks(asked.Slot, asked.ContentHash, asked.First, [])));
+            AnswersForOthers.Add(new PeerEnvelope(
+                envelope.Group, envelope.To, envelope.From, null, new SnapshotBlocks(asked.Slot, asked.ContentHash, asked.First, [])));
             Touch();
         }
     }
@@ -365,54 +368,21 @@ internal sealed class GroupHost
     /// The barrier of the whole node: a Promise or Accepted leaves here, and only once the write it speaks of is synced. A message that left
     /// earlier would let others count a vote that a crash can take back. Where the group does not wait for its entries, its next start says that it may have forgotten some.
     /// </summary>
-    public void ReleaseSends(List<PeerOutbox> outboxes, RecentEntries recent)
+    public bool TryReleaseSend(out SendAfterSync send) =>
+        _waitingSends.TryPeek(out send) && send.After <= Records.Synced && _waitingSends.TryDequeue(out send);
+
+    /// <summary>Keeps the messages of this turn that depend on a write, for <see cref="TryReleaseSend"/>.</summary>
+    public void HoldSends()
     {
         foreach (SendAfterSync send in Outputs.Paxos.SendsAfterSync)
         {
             _waitingSends.Enqueue(send);
         }
-
-        while (_waitingSends.TryPeek(out SendAfterSync oldest) && oldest.After <= Records.Synced)
-        {
-            _waitingSends.Dequeue();
-            Send(outboxes, recent, oldest.To, oldest.Message);
-        }
     }
 
-    /// <summary>Sends what depends on nothing unsynced.</summary>
-    public void SendNow(List<PeerOutbox> outboxes, RecentEntries recent)
-    {
-        foreach (Send send in Outputs.Paxos.SendsNow)
-        {
-            Send(outboxes, recent, send.To, send.Message);
-        }
-
-        foreach ((ReplicaId to, GroupMessage message) in Outputs.GroupSends)
-        {
-            Send(outboxes, recent, to, null, message);
-        }
-
-        foreach (PeerEnvelope answer in _answersForOthers)
-        {
-            Send(outboxes, recent, answer);
-        }
-
-        _answersForOthers.Clear();
-    }
-
-    private void Send(List<PeerOutbox> outboxes, RecentEntries recent, ReplicaId to, PeerMessage? message, GroupMessage? own = null)
-    {
-        Invariant.Require(to != Core.Log.Members.Here.Id, $"{message?.Kind}{own?.Kind} to this replica itself");
-        Send(outboxes, recent, new PeerEnvelope(Description.Group, Core.Log.Members.Here.Id, to, message, own));
-    }
-
-    private void Send(List<PeerOutbox> outboxes, RecentEntries recent, in PeerEnvelope envelope)
-    {
-        if (PlaceOf(envelope.To) is >= 0 and int place)
-        {
-            recent.Send(Core.Log.Stored, outboxes[place], envelope);
-        }
-    }
+    /// <summary>The place of a replica's node in the membership, or -1.</summary>
+    public int PlaceOf(ReplicaId replica) =>
+        Core.Log.Members.NodeOf(replica) is { } node ? _placeOf(node) : _places.GetValueOrDefault(replica, -1);
 
     private void Hold<T>(Action<RingCore, T, Moment, GroupOutputs> step, T input, in Moment now) => WhenFree(later => Step(step, input, later), now);
 
@@ -444,7 +414,4 @@ internal sealed class GroupHost
 
         _places[replica] = place;
     }
-
-    private int PlaceOf(ReplicaId replica) =>
-        Core.Log.Members.NodeOf(replica) is { } node ? _placeOf(node) : _places.GetValueOrDefault(replica, -1);
 }

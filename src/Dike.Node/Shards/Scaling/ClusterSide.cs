@@ -130,7 +130,7 @@ internal sealed class ClusterSide
             _scaling.Maps.WriteLate();
         }
 
-        _scaling.Builds.Update(_control, isTick: true);
+        UpdateBuilds(isTick: true);
         _gossip.Tick();
         _controller.Tick(_groups.Directory, now);
     }
@@ -172,7 +172,7 @@ internal sealed class ClusterSide
 
         if (!_scaling.Builds.IsSettled)
         {
-            _scaling.Builds.Update(_control, isTick: false);
+            UpdateBuilds(isTick: false);
         }
 
         if (!_control.Liveness.MayLead)
@@ -282,5 +282,11 @@ internal sealed class ClusterSide
         }
 
         return input.Done(saved);
+    }
+
+    private void UpdateBuilds(bool isTick)
+    {
+        IEnumerable<string> nodes = _control.Places.Names.Where(name => _control.Map?.Layout.FindNode(name)?.State != NodeState.Drained);
+        _scaling.Builds.Update([.. nodes.Select(name => (name, _control.Liveness.Core.BuildOf(_control.Places.IndexOf(name))))], isTick);
     }
 }

@@ -8,11 +8,6 @@ using Dike.Wire;
 
 namespace Dike.Node.Shards.Scaling;
 
-/// <summary>The next step of a purge in a node's files, off the event loop. It returns what it waits for, or null at the end.</summary>
-/// <param name="snapshots">Each replica's snapshot, which the synced log names. Nothing older stays, and nothing of other groups.</param>
-/// <exception cref="IOException">An operator must act.</exception>
-internal delegate string? PurgeFiles(IReadOnlyDictionary<GroupId, Slot> snapshots);
-
 /// <summary>A node's part of a purge. Each of the client's polls moves it a step on, so nothing is stored, and a restart begins again.</summary>
 internal sealed class NodePurge(ShardSetup setup, GroupTable groups)
 {

@@ -2,7 +2,6 @@ using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Liveness;
 using Dike.Node.Replicated;
-using Dike.Node.Shards.Scaling;
 using Dike.Storage;
 using Dike.Wire;
 

@@ -17,11 +17,11 @@ namespace Dike.Node.Shards;
 /// What a group's turn wants done outside the shard and nobody on the shard waits for: reply delegates, calls to other groups, marks, snapshots, lines for whoever operates the node. What comes of
 /// it is an input of a later turn. Owned by the shard.
 /// </summary>
-internal sealed class Errands(ShardSetup setup, DirectCalls? direct = null)
+internal sealed class OutputRunner(ShardSetup setup, DirectCalls? direct = null)
 {
     private readonly MarkGate _marks = new(setup.Marks);
     private readonly HandlerFailureLog _failures = new(setup.Identity.Name, setup.Logger);
-    private readonly OutboxErrands _outbox = new(setup);
+    private readonly OutboxOutputs _outbox = new(setup);
     private readonly HashSet<GroupId> _stalled = [];
     private Action<GroupHost>? _runWork;
 

@@ -7,7 +7,6 @@ using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Identity;
 using Dike.Node.Replicated;
-using Dike.Node.Shards.Scaling;
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;

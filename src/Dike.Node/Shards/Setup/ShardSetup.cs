@@ -3,8 +3,6 @@ using Dike.Node.Directory;
 using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Node.Replicated;
-using Dike.Node.Shards.Backup;
-using Dike.Node.Shards.Scaling;
 using Dike.Paxos;
 using Dike.Storage;
 using Microsoft.Extensions.Logging;

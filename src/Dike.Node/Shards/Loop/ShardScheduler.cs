@@ -24,7 +24,7 @@ internal sealed class ShardScheduler(ShardSetup setup, GroupTable groups, NodeCo
         {
             string limit = $"{shard.Held.Count} calls with {shard.Held.Bytes} bytes wait for shard {shard.Index} of this node. "
                 + $"The limits are Dike:Limits:MaxInFlight and {setup.Budgets.QueuedCalls} bytes.";
-            Dispatch.AnswerAndCount(setup.Identity.Name, call.Ticket, Answer.Overloaded(call.Ticket, limit));
+            Answers.SendAndCount(setup.Identity.Name, call.Ticket, Answer.Overloaded(call.Ticket, limit));
             return;
         }
 

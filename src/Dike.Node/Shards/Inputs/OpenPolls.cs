@@ -29,7 +29,7 @@ internal sealed class OpenPolls(int limit)
 
         var ticket = new CallTicket(sink, call.Correlation);
         string reason = $"It has no room for another watch. End some, add nodes, or raise Dike:Limits:MaxWatches, which is {limit}.";
-        Dispatch.AnswerAndCount(node, ticket, Answer.Overloaded(ticket, reason) with { Code = CallResult.FullCode, Slot = TimeSpan.TicksPerSecond });
+        Answers.SendAndCount(node, ticket, Answer.Overloaded(ticket, reason) with { Code = CallResult.FullCode, Slot = TimeSpan.TicksPerSecond });
         return null;
     }
 

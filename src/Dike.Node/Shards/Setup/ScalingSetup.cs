@@ -1,9 +1,10 @@
 using Dike.Node.Directory;
 using Dike.Node.Identity;
 using Dike.Node.Planning;
-using Dike.Wire;
+using Dike.Paxos;
+using Dike.Storage;
 
-namespace Dike.Node.Shards.Scaling;
+namespace Dike.Node.Shards;
 
 /// <summary>What a shard needs to take part in a cluster whose nodes change.</summary>
 internal sealed record ScalingSetup
@@ -37,29 +38,7 @@ internal sealed record ScalingSetup
     public required Action OnNodesChanged { get; init; }
 }
 
-internal abstract record ScalingInput : ShardInput;
-
-internal sealed record ClusterOrderReceived(IAnswerSink Sink, ClusterOrder Order) : ScalingInput
-{
-    public CallTicket Ticket => new(Sink, Order.Correlation);
-
-    public CallResult Done(long slot, byte[]? value = null) => new(Order.Correlation, CallStatus.Done, Outcome.Applied, slot, "", "", value);
-
-    public CallResult Refused(string code, string reason) => new(Order.Correlation, CallStatus.Rejected, Outcome.Refused, 0, code, reason, default);
-
-    /// <summary>Answers the order once its step in the directory has ended.</summary>
-    public void Answer(CallResult step, CallResult ifCommitted) => Sink.Answer(step.Status switch
-    {
-        CallStatus.Done => ifCommitted,
-        CallStatus.Rejected or CallStatus.SessionExpired => Groups.Answer.NoQuorum(Ticket, "The directory has changed meanwhile."),
-        _ => step with { Correlation = Order.Correlation },
-    });
-}
-
-/// <summary>A node that is not in the layout wants to be. Only the directory's leader acts on it.</summary>
-internal sealed record ClaimReceived(NodeClaim Claim) : ScalingInput;
-
-internal sealed record NoteReceived(int Member, long Link, NodeNote Note) : ScalingInput;
-
-/// <summary>A peer sends its map; or, with none, asks for this node's.</summary>
-internal sealed record MapReceived(int Member, long Link, ClusterMap? Map) : ScalingInput;
+/// <summary>The next step of a purge in a node's files, off the event loop. It returns what it waits for, or null at the end.</summary>
+/// <param name="snapshots">Each replica's snapshot, which the synced log names. Nothing older stays, and nothing of other groups.</param>
+/// <exception cref="IOException">An operator must act.</exception>
+internal delegate string? PurgeFiles(IReadOnlyDictionary<GroupId, Slot> snapshots);

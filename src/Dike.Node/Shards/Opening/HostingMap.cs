@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Dike.Node.Groups;
-using Dike.Node.Shards.Scaling;
 
 namespace Dike.Node.Shards;
 

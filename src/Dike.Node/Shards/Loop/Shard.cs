@@ -12,7 +12,7 @@ namespace Dike.Node.Shards;
 
 /// <summary>
 /// All groups of a node and what one turn does with them: steps every group that got an input, hands all records to the journal at once, sends one frame
-/// per member, keeps what depends on a sync until the journal reports it, and lets answers leave. Synchronous; called by <see cref="ShardLoop"/> on one
+/// per member, keeps what depends on a sync until the journal reports it, and lets answers leave. Synchronous; called by <see cref="NodeLoop"/> on one
 /// thread, and by tests with a clock of their own. User code runs between the turns, on an <see cref="ApplyShard"/>.
 /// </summary>
 internal sealed class Shard
@@ -27,7 +27,7 @@ internal sealed class Shard
     private readonly SlotOrders _orders;
     private readonly Regrowth _regrowth;
     private readonly DirectCalls _direct;
-    private readonly Errands _errands;
+    private readonly OutputRunner _runner;
     private readonly Dispatch _dispatch;
     private readonly Checkpoints _checkpoints;
     private readonly RestingSnapshots _resting;
@@ -56,8 +56,8 @@ internal sealed class Shard
         _opener = new GroupOpener(setup, control.Places, OnHalted);
         _hosted = new HostedGroups(setup, groups, _opener, control);
         _direct = new DirectCalls(setup, control);
-        _errands = new Errands(setup, _direct);
-        _dispatch = new Dispatch(setup.Identity.Name, control.Outboxes, _recent, _errands, _comparisons, setup.MaxResultFrameBytes);
+        _runner = new OutputRunner(setup, _direct);
+        _dispatch = new Dispatch(setup.Identity.Name, control.Outboxes, _recent, _runner, _comparisons, setup.MaxResultFrameBytes);
         _checkpoints = new Checkpoints(setup, _groups);
         _resting = new RestingSnapshots(setup, groups);
         _space = new SpaceWatch(setup, control.Places, _node.Core, _groups);
@@ -360,16 +360,17 @@ internal sealed class Shard
         }
         else if (call.Group == 0 && host is null && _control.LeaderOf(0) is { } leader)
         {
-            Dispatch.Answer(input.Ticket, Answer.NotLeader(input.Ticket, leader));
+            Answers.Send(input.Ticket, Answer.NotLeader(input.Ticket, leader));
         }
         else if (host is not { IsSharedLog: false, Core.Log.Members.Role: not ReplicaRole.Retired } || IsGivenUp(host)
             || DeletedRings.Refuses(_control.Map, call, host.Core.AppliedRing.Transactions))
         {
-            Dispatch.Answer(input.Ticket, new CallResult(call.Correlation, CallStatus.UnknownGroup, Outcome.NotApplied, 0, "", $"Node '{_setup.Identity.Name}' runs no replica of group {call.Group}.", default));
+            Answers.Send(input.Ticket, new CallResult(call.Correlation, CallStatus.UnknownGroup, Outcome.NotApplied, 0, "",
+                $"Node '{_setup.Identity.Name}' runs no replica of group {call.Group}.", default));
         }
         else if (host.IsHalted)
         {
-            Dispatch.Answer(input.Ticket, Answer.NotLeader(input.Ticket, null) with { Code = CallResult.HaltedCode });
+            Answers.Send(input.Ticket, Answer.NotLeader(input.Ticket, null) with { Code = CallResult.HaltedCode });
         }
         else
         {
@@ -584,7 +585,7 @@ internal sealed class Shard
             {
                 host.Outputs.Paxos.ConfigurationChanged = false;
                 _control.MarkChanged();
-                _errands.NoteMembers(host);
+                _runner.NoteMembers(host);
                 host.RememberMembers();
                 _node.Brief(host, now);
             }
@@ -615,7 +616,7 @@ internal sealed class Shard
 
     private void OnHalted(GroupHost host, Exception error)
     {
-        _errands.Halted(host, error);
+        _runner.Halted(host, error);
         Health.MarkChanged();
         _control.MarkChanged();
     }

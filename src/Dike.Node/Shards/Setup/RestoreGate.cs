@@ -2,7 +2,7 @@ using Dike.Backup;
 using Dike.Node.Replicated;
 using Dike.Wire;
 
-namespace Dike.Node.Shards.Backup;
+namespace Dike.Node.Shards;
 
 /// <summary>
 /// Keeps calls away from all rings until this node has seen one partition that is restored or holds data. A restore closes all its partitions

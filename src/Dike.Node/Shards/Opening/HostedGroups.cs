@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Dike.Node.Diagnostics;
 using Dike.Node.Directory;
 using Dike.Node.Groups;
-using Dike.Node.Shards.Scaling;
 using Dike.Node.Replicated;
 
 namespace Dike.Node.Shards;

@@ -9,7 +9,7 @@ using Dike.Wire;
 namespace Dike.Node.Tests.Shards;
 
 /// <summary>On which thread a turn runs, who writes the journal behind it, and what becomes of a failure. With real threads: each test waits for the event that it is about.</summary>
-public sealed class ShardLoopTests : IAsyncDisposable
+public sealed class NodeLoopTests : IAsyncDisposable
 {
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(60);
     private readonly ShardQueue _queue = new(1000);
@@ -18,7 +18,7 @@ public sealed class ShardLoopTests : IAsyncDisposable
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Collector _collector = new();
     private Func<bool, bool> _write = static _ => false;
-    private ShardLoop? _loop;
+    private NodeLoop? _loop;
 
     /// <summary>The directory applies the entry with which its leader begins.</summary>
     [Fact]
@@ -100,7 +100,8 @@ public sealed class ShardLoopTests : IAsyncDisposable
     {
         _store.Recover(static _ => { });
         _store.Start(position => _queue.Post(new PositionSynced(position)), _failed.SetResult);
-        _loop = new ShardLoop("node-0", NodeComposition.MakeShard(PlainSetup.Of(_store)), _queue, TimeSpan.FromMilliseconds(1), new CollectionPacer(TimeSpan.FromMilliseconds(12), _collector), mayWrite =>
+        _loop = new NodeLoop("node-0", NodeComposition.MakeShard(PlainSetup.Of(_store)), _queue, TimeSpan.FromMilliseconds(1),
+            new CollectionPacer(TimeSpan.FromMilliseconds(12), _collector), mayWrite =>
         {
             _started.TrySetResult();
             return _write(mayWrite);

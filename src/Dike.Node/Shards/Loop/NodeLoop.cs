@@ -8,7 +8,7 @@ namespace Dike.Node.Shards;
 /// have to wait until another thread wakes up. A thread of the loop's own runs the ticks, and whatever came while somebody else had the shard. What escapes a turn ends the node, because nobody
 /// knows what half a turn left behind.
 /// </summary>
-internal sealed class ShardLoop
+internal sealed class NodeLoop
 {
     /// <summary>Up to so many inputs a turn is short enough for the thread of a connection to write the journal as well: with more, others would wait for it.</summary>
     private const int LightInputs = 4;
@@ -44,7 +44,8 @@ internal sealed class ShardLoop
     /// Has the journal write what was appended; true if it did so at once, on the calling thread, which its argument asks for. Its word about the sync is an input then.
     /// </param>
     /// <param name="onFailed">Told on the thread whose turn failed; there is none after it.</param>
-    public ShardLoop(string name, Shard shard, ShardQueue queue, TimeSpan heartbeatInterval, CollectionPacer pacer, Func<bool, bool> write, Action<Exception> onFailed)
+    public NodeLoop(string name, Shard shard, ShardQueue queue, TimeSpan heartbeatInterval, CollectionPacer pacer, Func<bool, bool> write,
+        Action<Exception> onFailed)
     {
         _shard = shard;
         _queue = queue;

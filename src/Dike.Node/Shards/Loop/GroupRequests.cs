@@ -54,6 +54,6 @@ internal static class GroupRequests
                 break;
         }
 
-        void Refer(CallTicket ticket) => Dispatch.Answer(ticket, leader is null ? Answer.NoQuorum(ticket, reason) : Answer.NotLeader(ticket, leader));
+        void Refer(CallTicket ticket) => Answers.Send(ticket, leader is null ? Answer.NoQuorum(ticket, reason) : Answer.NotLeader(ticket, leader));
     }
 }

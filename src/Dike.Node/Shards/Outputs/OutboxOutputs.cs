@@ -4,8 +4,8 @@ using Dike.Node.Replicated;
 
 namespace Dike.Node.Shards;
 
-/// <summary>The <see cref="Errands"/> of a group's outbox.</summary>
-internal sealed class OutboxErrands(ShardSetup setup)
+/// <summary>The <see cref="OutputRunner"/> of a group's outbox.</summary>
+internal sealed class OutboxOutputs(ShardSetup setup)
 {
     private readonly Dictionary<string, long> _nextLineMs = [];
 

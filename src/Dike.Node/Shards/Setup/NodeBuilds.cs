@@ -1,6 +1,6 @@
 using Dike.Node.Liveness;
 
-namespace Dike.Node.Shards.Scaling;
+namespace Dike.Node.Shards;
 
 /// <summary>Which machines the connected nodes can run. The shard updates it; any thread may read it.</summary>
 internal sealed class NodeBuilds
@@ -22,13 +22,9 @@ internal sealed class NodeBuilds
     public bool HasBoth(string machine, string other) =>
         _builds.Any(one => one.Build?.Find(machine) is not null && one.Build.Find(other) is not null);
 
-    public void Update(NodeControl control, bool isTick)
+    public void Update((string Node, BuildReport? Build)[] builds, bool isTick)
     {
-        _builds =
-        [
-            .. control.Places.Names.Where(name => control.Map?.Layout.FindNode(name)?.State != NodeState.Drained)
-                .Select(name => (name, control.Liveness.Core.BuildOf(control.Places.IndexOf(name)))),
-        ];
+        _builds = builds;
         _isSettled = _isSettled || _builds.All(one => one.Build is not null) || (isTick && ++_ticks >= PatienceTicks);
     }
 }

@@ -27,11 +27,6 @@ internal sealed record HeartbeatReceived(int Member, long Link, Heartbeat Heartb
 
 internal sealed record PeerMessagesReceived(int Member, long Link, PeerEnvelope[] Envelopes) : ShardInput;
 
-/// <summary>A member asks for the result of a state check.</summary>
-internal sealed record StateCheckAsked(int Member, long Link, StateCheckQuestion Question) : ShardInput;
-
-internal sealed record StateCheckAnswered(int Member, long Link, StateCheckAnswer Answer) : ShardInput;
-
 internal sealed record CallReceived(CallTicket Ticket, Call Call) : ShardInput;
 
 internal sealed record PollCanceled(int Group, CallTicket Ticket) : ShardInput;

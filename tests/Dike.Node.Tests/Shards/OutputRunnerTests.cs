@@ -6,7 +6,7 @@ using Dike.Paxos;
 namespace Dike.Node.Tests.Shards;
 
 /// <summary>What an operator reads of a group's turn.</summary>
-public sealed class ErrandsTests
+public sealed class OutputRunnerTests
 {
     [Theory]
     [InlineData(true, 2403)]
@@ -17,7 +17,7 @@ public sealed class ErrandsTests
         GroupHost host = PeerBriefingTests.Host(incarnationOfB: 22);
         host.Outputs.Differences.Add(new Difference(new ReplicaId(2), "The evidence.", isOutvoted));
 
-        new Errands(PlainSetup.Of(new SyncingStore()) with { Logger = log.CreateLogger("") }).Run(host);
+        new OutputRunner(PlainSetup.Of(new SyncingStore()) with { Logger = log.CreateLogger("") }).Run(host);
 
         LogLine line = Assert.Single(log.Lines);
         Assert.Equal(eventId, line.EventId);

@@ -4,7 +4,7 @@ using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Paxos;
 
-namespace Dike.Node.Shards;
+namespace Dike.Node.Shards.Scaling;
 
 /// <summary>
 /// Without a cluster map, and so without a planner, brings groups back to the members that the directory wants for them,

@@ -4,7 +4,7 @@ using Dike.Paxos;
 using Dike.Storage;
 using Dike.Wire;
 
-namespace Dike.Node.Shards.Scaling;
+namespace Dike.Node.Shards;
 
 /// <summary>Describes a replica whose machine this build lacks. It stays on disk, and holds up a deploy only if it may have data.</summary>
 internal static class DroppedMachine
