@@ -64,7 +64,7 @@ public sealed class NodeSpaceTests
         foreach (RingCore replica in replicas.Where(_ => hasReader))
         {
             Assert.NotNull(
-                replica.AppliedRing.Tables.Disk!.Lease.Group.Open(replica.Log.Replica.Snapshot!.Slot, replica.Log.Replica.Snapshot.ContentHash));
+                replica.AppliedRing.Tables.Disk!.Lease.Group.Open(replica.Log.Replica.Snapshot!.Slot, replica.Log.Replica.Snapshot!.ContentHash));
         }
 
         await Task.WhenAll(Enumerable.Range(1, 9).Select(key => cluster.Client.Note($"{key}").DeleteAsync()));

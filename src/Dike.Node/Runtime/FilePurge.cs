@@ -12,7 +12,7 @@ internal sealed class FilePurge(DataDirectory directory, ILogStore log, Snapshot
     private IEnumerator<string>? _waits;
     private bool _isDone;
 
-    /// <inheritdoc cref="Shards.Scaling.PurgeFiles"/>
+    /// <inheritdoc cref="Shards.PurgeFiles"/>
     public string? Step(IReadOnlyDictionary<GroupId, Slot> snapshots)
     {
         _snapshots = snapshots;

@@ -147,7 +147,7 @@ public sealed partial class RecompiledLibraryTests
         return (Task<int>)_app.GetType("Calls")!.GetMethod(method)!.Invoke(null, [client])!;
     }
 
-    private static Match FindAcceptedReplay(VirtualNode node) => AcceptedReplay().Match(node.ReplicaOf(1)?.Deploy.Status?.Text ?? "");
+    private static Match FindAcceptedReplay(VirtualNode node) => AcceptedReplay().Match(node.ReplicaOf(1)?.Log.Deploy.Status?.Text ?? "");
 
     /// <summary>The library without something that only today's generator writes.</summary>
     private static Compilation Without(Regex generated)

@@ -81,14 +81,14 @@ internal sealed class Rollout
             }
         }
 
-        await _cluster.UntilAsync("the switch", () => FindRefusal() is not null || !_cluster.Replicas.Any(replica => replica.Deploy.IsWaiting));
+        await _cluster.UntilAsync("the switch", () => FindRefusal() is not null || !_cluster.Replicas.Any(replica => replica.Log.Deploy.IsWaiting));
         return FindRefusal();
     }
 
     private string? FindRefusal()
     {
         IEnumerable<string?> ofReplicas = _cluster.Replicas.Select(replica =>
-            replica.Deploy.Status is { Stage: DeployStage.Refused } status ? status.Text : replica.StalledReason);
+            replica.Log.Deploy.Status is { Stage: DeployStage.Refused } status ? status.Text : replica.Log.Loop.StalledReason);
         IEnumerable<string> ofLinks = _cluster.Nodes.SelectMany(node => node.Runtime?.Parts.Local.RefusedLinks.Values ?? [])
             .Where(reason => reason.Contains(HandshakeRule.CallsWouldFail, StringComparison.Ordinal));
         return ofReplicas.OfType<string>().Concat(ofLinks).FirstOrDefault();

@@ -54,8 +54,8 @@ public sealed class SnapshotDemandTests
         Assert.Equal(common, _first.Core.Log.Replica.Snapshot!.Slot);
 
         Assert.Null(Ask(_first));
-        _harness.RunUntil(() => _first.Core.Log.Replica.Snapshot.Slot > common);
-        Assert.Equal((common, common), (_second.Core.Log.Replica.Snapshot!.Slot, _leader.Core.Log.Replica.Snapshot.Slot));
+        _harness.RunUntil(() => _first.Core.Log.Replica.Snapshot!.Slot > common);
+        Assert.Equal((common, common), (_second.Core.Log.Replica.Snapshot!.Slot, _leader.Core.Log.Replica.Snapshot!.Slot));
     }
 
     /// <summary>Nothing is decided any more, but what is applied need not stay in the log.</summary>
