@@ -249,7 +249,7 @@ public sealed class StateCollectionTests
         var outcomes = replicas.Select(replica =>
         {
             StoredResult result = replica.Apply(new BatchHeader(1, slot, 42, long.MaxValue, 1 << 20), entry)[0].Result!;
-            return (slot, result.Status, result.Code, Convert.ToHexString(result.Value.Span), StateHash.Compute(replica.AppliedRing));
+            return (slot, result.Status, result.Code, Convert.ToHexString(result.Value.Span), replica.AppliedRing.ComputeHash());
         });
         return Assert.Single(outcomes.Distinct().ToList()).Status;
     }

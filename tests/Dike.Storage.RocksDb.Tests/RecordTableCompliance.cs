@@ -95,7 +95,7 @@ public sealed class RecordTableCompliance : IDisposable
         DiskRecords disk = OpenDisk();
         disk.Put([RecordSpace.ResultIds, .. new byte[16]], new byte[8]);
 
-        Assert.Throws<InvalidFrameException>(() => PackedResults.OnDisk(disk).Find(0));
+        Assert.Throws<InvalidFrameException>(() => IdempotencyTable.OpenPacked(disk).Find(0));
     }
 
     public void Dispose() => _folder.Dispose();

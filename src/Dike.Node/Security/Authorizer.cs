@@ -180,7 +180,7 @@ internal sealed class Authorizer(DikeNodeOptions options, ILogger logger, Func<R
     // The coordinator forwards the parts with the node role, so all of them are checked here.
     private string? RefuseTransaction(Principal caller, Call call, string? calledRing)
     {
-        foreach ((int index, TransactionPart part) in ((BeginTransaction)SystemCommand.Decode(call.Arguments.Span)).Parts.Index())
+        foreach ((int index, TransactionPart part) in ((BeginTransaction)SystemCommands.Decode(call.Arguments.Span)).Parts.Index())
         {
             // The first part runs in the called group, whatever its address says. A claim runs nothing.
             (string? ring, string machine) = index == 0 && call.Extras is not { IsClaim: true }

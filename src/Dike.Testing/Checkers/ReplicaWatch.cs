@@ -73,10 +73,10 @@ internal sealed class ReplicaWatch
     {
         // Each founder of a split's child has cut its own change sets, so their bytes say nothing about each other.
         if (core.Log.Replica.Snapshot is { } snapshot && snapshot.Slot != _snapshot
-            && core.Log.Snapshots.Format != Node.Replicated.SnapshotChanges.Format)
+            && core.Log.Snapshots.Format != Node.Replicated.ContentFormat.WithChanges)
         {
             // Replicas in memory and on disk write other bytes for one state.
-            int kind = core.Log.Snapshots.Format < Node.Replicated.SnapshotHead.Format ? 0 : core.Log.Snapshots.Format;
+            int kind = core.Log.Snapshots.Format < Node.Replicated.ContentFormat.Head ? 0 : core.Log.Snapshots.Format;
             _snapshots[_snapshot = snapshot.Slot] = (snapshot.ContentHash.ToString("x32", CultureInfo.InvariantCulture), kind);
             TellSnapshots();
         }

@@ -15,7 +15,7 @@ internal sealed class SteppedSnapshots(AppliedRing applier)
     {
         if (_writer is null)
         {
-            _hash = StateHash.Compute(applier);
+            _hash = applier.ComputeHash();
             _writer = new SnapshotWriter(applier, 1, applier.Contract.Name, 0, blockBytes: 64);
             return;
         }

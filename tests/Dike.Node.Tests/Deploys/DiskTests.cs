@@ -154,7 +154,7 @@ public sealed class DiskTests
         run.Configure = (_, options) => options.SavesAtRest = false;
         await run.RollAsync<Wallet>(away, away);
 
-        Assert.Equal(SnapshotHead.FormatWithRecords, ReplicaOn(away).Log.Snapshots.Format);
+        Assert.Equal(ContentFormat.HeadWithRecords, ReplicaOn(away).Log.Snapshots.Format);
         await VerifyAsync(run);
     });
 
@@ -173,7 +173,7 @@ public sealed class DiskTests
         await Task.WhenAll(Enumerable.Range(0, Keys).Select(number => run.PayAsync(number, Key(number))));
         UseDisk(run, movesToMemory: false);
         await run.RollAsync<Wallet>(Running(run));
-        await run.Cluster.UntilAsync("the move", () => Running(run).All(node => ReplicaOn(node).Log.Snapshots.Format == SnapshotHead.Format));
+        await run.Cluster.UntilAsync("the move", () => Running(run).All(node => ReplicaOn(node).Log.Snapshots.Format == ContentFormat.Head));
         await ChangeAsync(run, 1);
         await run.WaitAsync(4);
         return Running(run);

@@ -345,13 +345,13 @@ public sealed class ErasureTests : IAsyncDisposable
     [InlineData("82010000000700000000000000")]
     public void Result_WithATag_KeepsItsBytes(string tag)
     {
-        byte[] untagged = Payloads.Encode(writer => SessionCodec.WriteResult(writer, StoredResult.Done(new(1), new byte[1]), true)).ToArray();
+        byte[] untagged = Payloads.Encode(writer => ResultCodec.Write(writer, StoredResult.Done(new(1), new byte[1]), true)).ToArray();
         byte[] stored = [.. Convert.FromHexString(tag), .. untagged];
 
-        StoredResult result = Payloads.Decode(stored, SessionCodec.ReadResult);
+        StoredResult result = Payloads.Decode(stored, ResultCodec.Read);
 
         Assert.Equal(7UL, Assert.Single(result.Owners));
-        Assert.Equal(stored, Payloads.Encode(writer => SessionCodec.WriteResult(writer, result, true)).ToArray());
+        Assert.Equal(stored, Payloads.Encode(writer => ResultCodec.Write(writer, result, true)).ToArray());
         Assert.Equal(15146888168783322144UL, KeyTag.Of("Guest", "ann"));
     }
 

@@ -81,11 +81,11 @@ public sealed class ApplierTests
         StoredResult result = _applied[^1].Result!;
         Assert.Equal("", result.Message);
         Assert.Equal("thrown after a change", result.LocalMessage);
-        UInt128 hash = StateHash.Compute(_applier);
+        UInt128 hash = _applier.ComputeHash();
         Session session = _applier.Sessions.Find(Id(1))!;
         MemoryMarshal.GetReference(session.Open).Result = result with { LocalMessage = "in another language" };
         Assert.Equal("in another language", session.Find(1)!.LocalMessage);
-        Assert.Equal(hash, StateHash.Compute(_applier));
+        Assert.Equal(hash, _applier.ComputeHash());
     }
 
     [Fact]
@@ -171,7 +171,7 @@ public sealed class ApplierTests
         {
             Apply(_caller.Command(Ledger.Add, 1, key), _caller.Command(Ledger.AddThenThrow, 100, key), _caller.Command(Ledger.AddThenReject, 100, key));
             Apply(_caller.Command(Ledger.Append, 5, key));
-            StateHash.Compute(_applier);
+            _applier.ComputeHash();
             Apply(_caller.Command(Ledger.AddThenThrow, 100, key));
         }
 
@@ -195,7 +195,7 @@ public sealed class ApplierTests
 
         Assert.Equal((CallStatus.Failed, "System.NotSupportedException"), (_applied[^2].Result!.Status, _applied[^2].Result!.Code));
         Assert.Equal(CallStatus.Done, _applied[^1].Result!.Status);
-        Assert.NotEqual(default, StateHash.Compute(_applier));
+        Assert.NotEqual(default, _applier.ComputeHash());
     }
 
     [Fact]

@@ -198,9 +198,9 @@ public sealed class CallMigrationTests
         CallMigration migration = CallMigration.From(_applier.Type.Schema.Text, type)!;
         Reload(type);
         migration.Migrate(_applier.Tables);
-        UInt128 hash = StateHash.Compute(_applier);
+        UInt128 hash = _applier.ComputeHash();
         Reload(type);
-        Assert.Equal(hash, StateHash.Compute(_applier));
+        Assert.Equal(hash, _applier.ComputeHash());
     }
 
     private (SnapshotInfo Info, byte[] Bytes) Save()

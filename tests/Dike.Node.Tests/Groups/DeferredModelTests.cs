@@ -71,7 +71,7 @@ public sealed class DeferredModelTests
         }
 
         Assert.True(applier.Chain.Value == twin.Chain.Value, $"seed {seed}: the chains differ");
-        Assert.Equal(StateHash.Compute(applier), StateHash.Compute(twin));
+        Assert.Equal(applier.ComputeHash(), twin.ComputeHash());
 
         (CommandId Id, string Method, long Item) Next()
         {

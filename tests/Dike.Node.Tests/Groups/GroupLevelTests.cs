@@ -55,7 +55,7 @@ public sealed class GroupLevelTests
 
         Assert.Equal((1, 2), (((Ledger)loaded.Tables.States.Find("idle")!).Value, ((Ledger)loaded.Tables.States.Find("busy")!).Value));
         ((Ledger)applier.States.Find("idle")!).Value = 1;
-        Assert.Equal(StateHash.Compute(applier), loaded.Hash);
+        Assert.Equal(applier.ComputeHash(), loaded.Hash);
     }
 
     [Theory]

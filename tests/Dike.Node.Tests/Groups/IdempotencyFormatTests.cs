@@ -53,7 +53,7 @@ public sealed class IdempotencyFormatTests
         {
             var applier = new AppliedRing(new GroupDescription(default, "q", 0, [], ReplicaId.None), new MachineType<BlockingQueue>(), default);
             applier.Sessions.Idempotency.Put(new IdempotencyRecord(1, 2, default, StoredResult.Rejected(Slot.First, code, message)));
-            return StateHash.Compute(applier);
+            return applier.ComputeHash();
         }
     }
 }

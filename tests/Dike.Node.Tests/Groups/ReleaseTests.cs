@@ -119,7 +119,7 @@ public sealed class ReleaseTests
     {
         byte[] command = GoldenFile.Read("Groups/ReleaseResults.hex");
         Assert.Equal(command, ReleaseCall(4, [1, 3]).Arguments.ToArray());
-        Assert.Equal(command, SystemCommand.Decode(command).Encode().ToArray());
+        Assert.Equal(command, SystemCommands.Decode(command).Encode().ToArray());
 
         Run(1, 2, 4);
         Release(through: 4, 1, 3);

@@ -103,7 +103,7 @@ public sealed class TicketLapseTests
         byte[] stored = Convert.FromHexString("38" + "0100000000000000" + "0200000000000000" + "0300000000000000" + "0400000000000000");
 
         Assert.Equal(stored, lapse.Encode().ToArray());
-        Assert.Equal(lapse, SystemCommand.Decode(stored));
+        Assert.Equal(lapse, SystemCommands.Decode(stored));
     }
 
     private Attempt Wait(Call call)

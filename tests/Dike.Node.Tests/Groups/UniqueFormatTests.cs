@@ -14,7 +14,7 @@ public sealed class UniqueFormatTests
     public void SystemCommand_HasTheGoldenBytes()
     {
         Assert.Equal(Bytes($"23 {Record}"), new MarkClaimed(Claimed).Encode().ToArray());
-        Assert.Equal(new MarkClaimed(Claimed), SystemCommand.Decode(Bytes($"23 {Record}")));
+        Assert.Equal(new MarkClaimed(Claimed), SystemCommands.Decode(Bytes($"23 {Record}")));
     }
 
     [Fact]

@@ -52,10 +52,10 @@ public sealed class DecoderPropertyTests
     {
         var part = new TransactionPart(new("ring", "machine", "key"), [new(1, "key", new byte[8])]);
         byte[] begin = new BeginTransaction([part, part]).Encode().ToArray();
-        Assert.IsType<BeginTransaction>(SystemCommand.Decode(begin));
+        Assert.IsType<BeginTransaction>(SystemCommands.Decode(begin));
         foreach (SystemCommandKind kind in Enum.GetValues<SystemCommandKind>())
         {
-            CheckMutations([(byte)kind, .. begin[1..]], body => SystemCommand.Decode(body));
+            CheckMutations([(byte)kind, .. begin[1..]], body => SystemCommands.Decode(body));
         }
     }
 

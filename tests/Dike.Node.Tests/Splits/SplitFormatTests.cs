@@ -30,7 +30,7 @@ public sealed class SplitFormatTests
         ];
 
         Assert.All(all, one => Assert.Equal(Bytes(one.Hex), one.Command.Encode().ToArray()));
-        Assert.All(all, one => Assert.Equal(one.Command, SystemCommand.Decode(Bytes(one.Hex))));
+        Assert.All(all, one => Assert.Equal(one.Command, SystemCommands.Decode(Bytes(one.Hex))));
     }
 
     [Fact]

@@ -80,6 +80,6 @@ internal sealed class DecidedLog(Action onRaised)
     }
 
     private static SessionRelease[]? ReleasesOf(in LogEntry entry) => CallPurposes.Of(entry.Method, entry.Arguments.Span) == CallPurpose.Release
-        ? [.. ((ReleaseResults)SystemCommand.Decode(entry.Arguments.Span)).Releases]
+        ? [.. ((ReleaseResults)SystemCommands.Decode(entry.Arguments.Span)).Releases]
         : null;
 }

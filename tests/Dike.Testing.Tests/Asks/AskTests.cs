@@ -203,7 +203,7 @@ public sealed class AskTests
         ReadOnlySpan<byte> delivery = new Delivery(SystemCommandKind.Messages, 1, 77, "far", [request, reply]).Encode().Span;
 
         GoldenFile.Matches("Asks/AskLog.hex", [.. delivery, .. new TimeOutRequests().Encode().Span]);
-        Assert.Equal(delivery, SystemCommand.Decode(delivery).Encode().Span);
+        Assert.Equal(delivery, SystemCommands.Decode(delivery).Encode().Span);
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class ChangeSetTests
 
     [Fact]
     public void EveryKind_GoesWholeOrIsTracked() =>
-        Assert.Equal(RecordTable.Kinds.Length, ChangeSetFormat.WholeKinds.Length + ChangeSetFormat.TrackedKinds.Length);
+        Assert.Equal(RecordKinds.All.Length, ChangeSetFormat.WholeKinds.Length + ChangeSetFormat.TrackedKinds.Length);
 
     [Fact]
     public void Format1_HasTheStoredBytes_AndTheyApply()

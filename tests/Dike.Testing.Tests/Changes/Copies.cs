@@ -50,7 +50,7 @@ internal static class Copies
     public static string[] Describe(AppliedRing applier) =>
     [
         $"slot {applier.Applied}, chain {applier.Chain.Value}, configuration {applier.Configuration.Id}",
-        $"hash {StateHash.Compute(applier)}, snapshot {(applier.Tables.All.All(table => table.Disk is null) ? Save(applier).Info.ContentHash : 0)}",
+        $"hash {applier.ComputeHash()}, snapshot {(applier.Tables.All.All(table => table.Disk is null) ? Save(applier).Info.ContentHash : 0)}",
         .. applier.Rings.All.SelectMany(DescribeRing),
     ];
 
@@ -61,7 +61,7 @@ internal static class Copies
         return
         [
             $"ring {ring.Description.Ring}, version {ring.Version.Number}, dormant {ring.IsDormant}",
-            $"counts {string.Join(' ', RecordTable.Kinds.Select(kind => $"{kind.Section}={kind.CountIn(table)}"))}",
+            $"counts {string.Join(' ', RecordKinds.All.Select(kind => $"{kind.Section}={kind.CountIn(table)}"))}",
             $"migrated {table.Revision.MigratedHash}, dropped {table.Revision.DroppedCalls}, layouts {table.Layouts.Bytes}",
             $"timers {table.Timers.Schedules} {table.Timers.Origins} {table.Timers.NextDue} {string.Join(' ', table.Timers.Methods)}",
             $"outbox {outbox.Bytes} {outbox.BacklogBytes} {outbox.Effects.Stopped} {outbox.Waits.Index?.Next} {string.Join(' ', outbox.Receivers)}",

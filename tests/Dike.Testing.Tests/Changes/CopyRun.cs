@@ -61,7 +61,7 @@ internal sealed class CopyRun
         Assert.All(_followers.Append(_source), one => Assert.Equal(Outcome(_twin), Outcome(one)));
         return this;
 
-        static (UInt128, UInt128) Outcome(AppliedRing applier) => (applier.Chain.Value, StateHash.Compute(applier));
+        static (UInt128, UInt128) Outcome(AppliedRing applier) => (applier.Chain.Value, applier.ComputeHash());
     }
 
     private void Step(bool isLast)
@@ -150,7 +150,7 @@ internal sealed class CopyRun
     private static IEnumerable<string> Losses(RecordTable tables) =>
     [
         .. tables.Events.Trimmed > 0 ? ["-Events"] : Array.Empty<string>(),
-        .. from kind in RecordTable.Kinds where tables.Revision.Dropped.CountOf(kind.Section) > 0 select $"!{kind.Section}",
+        .. from kind in RecordKinds.All where tables.Revision.Dropped.CountOf(kind.Section) > 0 select $"!{kind.Section}",
     ];
 
     private RestoredState Apply(byte[][] sets, RestoredState copy)

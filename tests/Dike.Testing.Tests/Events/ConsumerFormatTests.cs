@@ -25,7 +25,7 @@ public sealed class ConsumerFormatTests
         {
             byte[] bytes = Convert.FromHexString(string.Concat(hex.Split(' ')));
             Assert.Equal(bytes, entry.Encode().ToArray());
-            Assert.Equal(bytes, SystemCommand.Decode(bytes).Encode().ToArray());
+            Assert.Equal(bytes, SystemCommands.Decode(bytes).Encode().ToArray());
         }
     }
 

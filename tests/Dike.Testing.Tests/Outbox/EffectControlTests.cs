@@ -79,7 +79,7 @@ public sealed class EffectControlTests
         var entry = new SaveAttempts(1, Guid.AllBitsSet, 2);
 
         Assert.Equal("33" + "0100000000000000" + new string('F', 32) + "02000000", Convert.ToHexString(entry.Encode().Span));
-        Assert.Equal(entry, SystemCommand.Decode(entry.Encode().Span));
+        Assert.Equal(entry, SystemCommands.Decode(entry.Encode().Span));
     }
 
     [Fact]
@@ -288,7 +288,7 @@ public sealed class EffectControlTests
 
         GoldenFile.Matches("Outbox/ControlledEffect.hex", [.. item.Span, .. entries[0].Encode().Span, .. entries[1].Encode().Span]);
         Assert.Equal(effect.Control, Payloads.Decode(item, OutboxCodec.Read).Control);
-        Assert.All(entries, entry => Assert.Equal(entry, SystemCommand.Decode(entry.Encode().Span)));
+        Assert.All(entries, entry => Assert.Equal(entry, SystemCommands.Decode(entry.Encode().Span)));
     }
 
     private static void Exporters(StateMachineCollection machines) => machines.Add<Wallet>().Add<Exporter>(ring => ring.Partitions = 2);

@@ -109,7 +109,7 @@ public sealed class OriginTests
 
         GoldenFile.Matches("Outbox/Origins.hex", [.. item.Span, .. delivery.Span]);
         Assert.Equal(origin, Payloads.Decode(item, OutboxCodec.Read).IdOrigin);
-        Assert.Equal([null, origin], ((Delivery)SystemCommand.Decode(delivery.Span)).Letters.Select(one => one.Origin));
+        Assert.Equal([null, origin], ((Delivery)SystemCommands.Decode(delivery.Span)).Letters.Select(one => one.Origin));
     }
 
     private static async Task<HashSet<(string Way, Guid Id)>> RunAsync(int nodes, int partitions, Func<DeployScript, Task> script)

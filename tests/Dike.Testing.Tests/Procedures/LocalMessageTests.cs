@@ -65,7 +65,7 @@ public sealed class LocalMessageTests
         byte[] local = (delivery with { Kind = (SystemCommandKind)logged }).Encode().ToArray();
 
         Assert.Equal([logged, .. delivery.Encode().Span[1..]], local);
-        Assert.Equal(delivery.Encode().ToArray(), LocalDeliveries.AsSent(local));
-        Assert.False(SystemCommand.Decode(local).IsCallable);
+        Assert.Equal(delivery.Encode().ToArray(), Delivery.AsSent(local));
+        Assert.False(SystemCommands.Decode(local).IsCallable);
     }
 }

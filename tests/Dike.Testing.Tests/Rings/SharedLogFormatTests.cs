@@ -162,7 +162,7 @@ public sealed class SharedLogFormatTests
 
         Assert.Equal([CellarRing, TallyRing], copy.Rings.Hosted.Select(ring => ring.Ring));
         Assert.Equal(_log.Rings.Hosted.Select(ring => ring.States.Keys.Order()), copy.Rings.Hosted.Select(ring => ring.States.Keys.Order()));
-        Assert.Equal((_log.Applied, StateHash.Compute(_log)), (copy.Applied, StateHash.Compute(copy)));
+        Assert.Equal((_log.Applied, _log.ComputeHash()), (copy.Applied, copy.ComputeHash()));
     }
 
     /// <summary>It names no revision, so that the stored bytes do not depend on the code of the two machines.</summary>

@@ -35,7 +35,7 @@ public sealed class TransactionWorkloadTests
     public void Run_ParticipantsAreAlwaysToldTheSameDecision_Fails(bool isCommitted, string finding)
     {
         RunResult result = Simulator.RunSpoiled(Plan with { Faults = [] }, world => world.Network.SpoilGroupCall = message =>
-            SystemCommand.Decode(message.Span) is FinishPart finish ? (finish with { IsCommitted = isCommitted }).Encode() : message);
+            SystemCommands.Decode(message.Span) is FinishPart finish ? (finish with { IsCommitted = isCommitted }).Encode() : message);
 
         Assert.Contains(finding, result.Failure, StringComparison.Ordinal);
     }

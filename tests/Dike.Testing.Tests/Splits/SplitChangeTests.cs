@@ -23,11 +23,11 @@ public sealed class SplitChangeTests : SplitCluster
         int[] answers = await ChangeAsync();
         await FinishAsync(split);
         Assert.All(Stalls, child => Assert.False(child.Indexes.IsBusy));
-        Assert.All(Stalls, child => Assert.Equal(SnapshotChanges.Format, child.Log.Snapshots.Format));
+        Assert.All(Stalls, child => Assert.Equal(ContentFormat.WithChanges, child.Log.Snapshots.Format));
         await CrashAsync();
 
         await AssertChangedAsync(answers);
-        Assert.DoesNotContain(Stalls, child => child.Log.Snapshots.Format == SnapshotChanges.Format);
+        Assert.DoesNotContain(Stalls, child => child.Log.Snapshots.Format == ContentFormat.WithChanges);
     }
 
     [SlowTheory]
@@ -53,7 +53,7 @@ public sealed class SplitChangeTests : SplitCluster
         await FinishAsync(split);
         await Cluster.Nodes[2].RestartAsync();
 
-        await Cluster.Cluster.UntilAsync("the fetch", () => Stalls.Count(child => child.Log.Snapshots.Format == SnapshotChanges.Format) == 12);
+        await Cluster.Cluster.UntilAsync("the fetch", () => Stalls.Count(child => child.Log.Snapshots.Format == ContentFormat.WithChanges) == 12);
         await AssertChangedAsync(answers);
     }
 
@@ -83,7 +83,7 @@ public sealed class SplitChangeTests : SplitCluster
 
         await SplitAsync(4, nameof(DayPass));
 
-        Assert.DoesNotContain(Cluster.Cluster.Replicas, replica => replica.Log.Snapshots.Format == SnapshotChanges.Format);
+        Assert.DoesNotContain(Cluster.Cluster.Replicas, replica => replica.Log.Snapshots.Format == ContentFormat.WithChanges);
         Assert.All(await OnAllAsync(key => Client.DayPass(key).UseAsync()), uses => Assert.Equal(2, uses));
     }
 

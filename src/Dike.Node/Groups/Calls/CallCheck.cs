@@ -98,7 +98,7 @@ internal static class CallCheck
     {
         try
         {
-            return call.Purpose == CallPurpose.Application ? null : SystemCommand.Decode(call.Arguments.Span);
+            return call.Purpose == CallPurpose.Application ? null : SystemCommands.Decode(call.Arguments.Span);
         }
         catch (InvalidFrameException)
         {
@@ -118,7 +118,7 @@ internal static class CallCheck
 
         try
         {
-            message ??= SystemCommand.Decode(call.Arguments.Span);
+            message ??= SystemCommands.Decode(call.Arguments.Span);
             if (call.IsQuery ? message is not AskCoordinator : !message.IsCallable)
             {
                 return $"A message of kind {message.Kind} is not sent as a {(call.IsQuery ? "query" : "command")}.";
@@ -153,7 +153,7 @@ internal static class CallCheck
             return Sessionless.Is(call.CommandId) && call.Extras?.IdempotencyKey is null ? null : "A release has no session or idempotency key.";
         }
 
-        bool needsNoSession = call.Extras is { IsClaim: true } ? Sessionless.Is(call.CommandId) : call.CommandId == Sessionless.IdOf(message);
+        bool needsNoSession = call.Extras is { IsClaim: true } ? Sessionless.Is(call.CommandId) : call.CommandId == SystemCommands.SessionlessIdOf(message);
         return call.IsQuery || (call.CommandId.Sequence > 0 && needsNoSession) ? null : InvalidId(call);
     }
 

@@ -31,7 +31,7 @@ internal static class IndexRoom
         }
 
         long arguments = call.Call.Arguments.Length;
-        long own = Math.Min(arguments * BytesPerArgumentByte, arguments + (IndexLimit.MostItems * BytesPerEntry));
+        long own = Math.Min(arguments * BytesPerArgumentByte, arguments + (CollectionIndexes.MostItems * BytesPerEntry));
         long others = pendingBytes * BytesPerArgumentByte * Math.Min(call.AppliedRing.Description.Partitions, MostGroups);
         long forecast = (own + others) * type.IndexedCollections.Length;
         if (forecast < LeastBytes || forecast <= headroom() || !CallCheck.CommandsOf(call.Call, call.Command).Any())

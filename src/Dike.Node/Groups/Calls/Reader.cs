@@ -316,7 +316,7 @@ internal sealed class Reader(Replica replica, AppliedRing applier, Leadership le
         }
     }
 
-    private static TransactionId TransactionOf(Call question) => ((AskCoordinator)SystemCommand.Decode(question.Arguments.Span)).Id;
+    private static TransactionId TransactionOf(Call question) => ((AskCoordinator)SystemCommands.Decode(question.Arguments.Span)).Id;
 
     private StoredResult ResultOf(Call call, long utcTicks) => call switch
     {

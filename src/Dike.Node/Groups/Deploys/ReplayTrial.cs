@@ -62,7 +62,7 @@ internal sealed class ReplayTrial(AppliedRing applier, Slot start, TrialScope sc
 
     private static SystemCommand? MessageOf(in LogEntry entry) =>
         entry is { Kind: LogEntryKind.Leader } or { Kind: LogEntryKind.Command, Method: TransactionPart.Tag, Stamp: not { IsClaim: true } }
-            ? SystemCommand.Decode(entry.Arguments.Span)
+            ? SystemCommands.Decode(entry.Arguments.Span)
             : null;
 
     private void LookAhead(IReadOnlyList<EntryBatch> log)

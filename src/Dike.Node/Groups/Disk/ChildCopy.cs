@@ -120,7 +120,7 @@ internal sealed class ChildCopy(GroupId group, ISnapshotStore store, MachineType
         Flush();
         if (_set.IsComplete)
         {
-            _state = _set.End() with { Format = SnapshotChanges.Format };
+            _state = _set.End() with { Format = ContentFormat.WithChanges };
             _set = null;
         }
     }
@@ -138,7 +138,7 @@ internal sealed class ChildCopy(GroupId group, ISnapshotStore store, MachineType
             throw new InvalidFrameException($"the state of key '{PlainText.Escape(key)}' cannot be exported: {error.GetType()}");
         }
 
-        if (_frozen is not null && State.Format == SnapshotChanges.Format)
+        if (_frozen is not null && State.Format == ContentFormat.WithChanges)
         {
             ReadOnlyMemory<byte> summary = SnapshotHead.Summarize(tables, isUsed: State.Version > 0);
             SnapshotHead.End(new ContentWriter(_content), new StateHash(), _frozen.Layer.Totals.Sum, summary.Span);

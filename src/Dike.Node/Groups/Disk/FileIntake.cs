@@ -78,7 +78,7 @@ internal sealed class FileIntake : RecordIntake
 
         // The first bytes of a group's own head give way to others. A shared log's stays whole.
         _cutter.Append(reader.SharedKind is null
-            ? SnapshotChanges.Start(SnapshotHead.FormatWithRecords, reader.HasChanges)
+            ? SnapshotChanges.Start(ContentFormat.HeadWithRecords, reader.HasChanges)
             : SharedContent.Prefix(Head.Bytes).Span);
         int skipped = reader.SharedKind is null ? (int)_cutter.Bytes : 0;
         byte[] block = new byte[_head.BlockBytes];

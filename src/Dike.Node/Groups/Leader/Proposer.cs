@@ -205,7 +205,7 @@ internal sealed class Proposer(
     public void ProposeRestore(RestoreStep step, Moment now, GroupOutputs outputs)
     {
         // One load at a time, or repeats would pile up in the log of a slow group.
-        if (!applier.IsAway && applier.Tables.Restore.Accepts(step, applier) && (step.Action != BackupAction.Load || HasAllApplied))
+        if (!applier.IsAway && RestoreRules.Accepts(step, applier.Tables) && (step.Action != BackupAction.Load || HasAllApplied))
         {
             // Time must not go back for the restored state, even if this cluster's clock is earlier.
             _logTime = Math.Max(_logTime, step.Summary?.LogTime ?? 0);

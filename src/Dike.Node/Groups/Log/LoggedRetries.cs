@@ -74,7 +74,7 @@ internal static class LoggedRetries
             return null;
         }
 
-        var message = SystemCommand.Decode(entry.Arguments.Span);
+        var message = SystemCommands.Decode(entry.Arguments.Span);
         return message is ResumeWaiter resume ? applier.Transactions.FindWaiter(new Slot(resume.Slot))?.Message : message;
     }
 }

@@ -271,7 +271,7 @@ internal sealed partial class EffectSchedule(AppliedRing applier, Leadership lea
             GraceMs = run.GiveUpAtMs is null ? Math.Min(giveUpAfterMs ?? 0, MaxGraceMs) : null,
             MayFailCertainly = applier.Tables.Level >= FeatureLevels.CertainFailures,
             FailsIfUnstored = applier.Tables.Level >= FeatureLevels.HeardRefusals
-                && queue.Policy.Handler.Result is { } result && WorkflowRefusals.Continues(result.Name, applier),
+                && queue.Policy.Handler.Result is { } result && WorkflowRefusals.Continues(result.Name, applier.Type),
             Trace = run.Trace?.Value,
         });
     }

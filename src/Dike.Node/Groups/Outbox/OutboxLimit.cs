@@ -45,7 +45,7 @@ internal sealed class OutboxLimit(AppliedRing applier, GroupOptions options)
             return ask.IsReply || !_throttle.IsFullOfLiveWork;
         }
 
-        return applier.Contract.Find(letter.Step.Method)?.Name is { } name && WorkflowRefusals.Continues(name, applier);
+        return applier.Contract.Find(letter.Step.Method)?.Name is { } name && WorkflowRefusals.Continues(name, applier.Type);
     }
 
     private string OutboxIsFull() => applier.Events.PinnedBytes > applier.Outbox.Bytes ? ConsumerIsBehind() : WorkIsPending();

@@ -17,7 +17,7 @@ internal static class SlotText
     public static bool RunsHandlers(LogEntry? entry) => entry switch
     {
         { Kind: LogEntryKind.Command, Method: TransactionPart.Tag } message =>
-            SystemCommand.Decode(message.Arguments.Span) is BeginTransaction or PreparePart or Delivery { IsLocal: true },
+            SystemCommands.Decode(message.Arguments.Span) is BeginTransaction or PreparePart or Delivery { IsLocal: true },
         _ => entry is { Kind: LogEntryKind.Command or LogEntryKind.FireTimer or LogEntryKind.Receive } || Resumed(entry) is not null,
     };
 
@@ -28,8 +28,8 @@ internal static class SlotText
     /// <summary>The same for an entry of a known ring.</summary>
     public static string Describe(LogEntry? entry, AppliedRing applier)
     {
-        if (entry is { Kind: LogEntryKind.Command } local && LocalDeliveries.IsIn(local)
-            && LocalDeliveries.MethodsOf((Delivery)SystemCommand.Decode(local.Arguments.Span), applier).ToArray() is [.., uint method])
+        if (entry is { Kind: LogEntryKind.Command } local && Delivery.IsLocalIn(local)
+            && LocalDeliveries.MethodsOf((Delivery)SystemCommands.Decode(local.Arguments.Span), applier).ToArray() is [.., uint method])
         {
             return $"{NameOf(applier.Contract, method, local.Key, default)}, run by a message or an effect";
         }
@@ -49,7 +49,7 @@ internal static class SlotText
             return $"{NameOf(applier.Contract, item.Method, item.Key, default)}, run by a message or an effect";
         }
 
-        if (entry is { Kind: LogEntryKind.Leader } own && SystemCommand.Decode(own.Arguments.Span) is SealCommand seal)
+        if (entry is { Kind: LogEntryKind.Leader } own && SystemCommands.Decode(own.Arguments.Span) is SealCommand seal)
         {
             return seal is SealGroup ? "the seal of the partition for a split" : "the reopening of the partition after a cancelled split";
         }
@@ -71,7 +71,7 @@ internal static class SlotText
     }
 
     private static Slot? Resumed(LogEntry? entry) =>
-        entry is { Kind: LogEntryKind.Leader } own && SystemCommand.Decode(own.Arguments.Span) is ResumeWaiter resume ? new Slot(resume.Slot) : null;
+        entry is { Kind: LogEntryKind.Leader } own && SystemCommands.Decode(own.Arguments.Span) is ResumeWaiter resume ? new Slot(resume.Slot) : null;
 
     private static string OtherPartsOf(SystemCommand command) => command is BeginTransaction { Plan: SingleEntry } begin
         ? string.Concat(begin.Parts.Skip(1).Select(part => $", and commands of {part.Address}"))
@@ -79,9 +79,9 @@ internal static class SlotText
 
     private static string NameOf(MachineContract machine, uint method, string key, ReadOnlyMemory<byte> arguments) => method != TransactionPart.Tag
         ? $"{machine.Name}.{machine.Find(method)?.Name ?? method.ToString("x8", CultureInfo.InvariantCulture)} on key '{PlainText.Escape(key)}'"
-        : SystemCommand.Decode(arguments.Span) is not TransactionMessage and var work ? $"an outbox entry of kind {work.Kind}"
-        : SystemCommand.Decode(arguments.Span).OwnSteps is { IsEmpty: false } steps
+        : SystemCommands.Decode(arguments.Span) is not TransactionMessage and var work ? $"an outbox entry of kind {work.Kind}"
+        : SystemCommands.Decode(arguments.Span).OwnSteps is { IsEmpty: false } steps
             ? $"a transaction with {string.Join(", ", steps.Select(step => NameOf(machine, step.Method, step.Key, default)))}"
-                + OtherPartsOf(SystemCommand.Decode(arguments.Span))
+                + OtherPartsOf(SystemCommands.Decode(arguments.Span))
             : "the decision of a transaction";
 }

@@ -268,7 +268,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     {
         (SnapshotInfo info, RestoredState? restored, Exception? failure) = saved;
         Invariant.Require(_saving?.Info.Slot == info.Slot, $"saved {info}, saving {_saving?.Info}");
-        byte format = restored?.Format ?? (_saving!.Frozen is null ? default : SnapshotHead.Format);
+        byte format = restored?.Format ?? (_saving!.Frozen is null ? default : ContentFormat.Head);
         _saving = null;
         if (_untold is { } own)
         {

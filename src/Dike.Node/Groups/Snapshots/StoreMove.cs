@@ -20,14 +20,14 @@ internal sealed class StoreMove(Replica replica, ApplyLoop loop, GroupSnapshots 
     public SnapshotDemand Demand { get; } = new(replica, snapshots, proposer, loop.AppliedRing);
 
     /// <summary>Whether the replica has a snapshot, and of the kind that it would take itself.</summary>
-    public bool HasOwnKind => replica.Snapshot is not null && !HasOtherKind && !HasChanges && snapshots.Format != SnapshotHead.FormatWithRecords;
+    public bool HasOwnKind => replica.Snapshot is not null && !HasOtherKind && !HasChanges && snapshots.Format != ContentFormat.HeadWithRecords;
 
     public bool IsBusy => (HasOtherKind || HasChanges || HasShrunk || LacksIndex) && replica.Snapshot is not null && snapshots.Failure is null
         && loop.StoppedReason is null && loop.Gate.IsOpen && !loop.IsFrozen && replica.Role != ReplicaRole.Retired;
 
-    private bool HasOtherKind => !HasChanges && (snapshots.Format == SnapshotHead.Format) == !loop.AppliedRing.Tables.IsOnDisk;
+    private bool HasOtherKind => !HasChanges && (snapshots.Format == ContentFormat.Head) == !loop.AppliedRing.Tables.IsOnDisk;
 
-    private bool HasChanges => snapshots.Format == SnapshotChanges.Format;
+    private bool HasChanges => snapshots.Format == ContentFormat.WithChanges;
 
     private bool HasShrunk => loop.AppliedRing.Tables.All.Any(static table => table.Disk?.Lease.HasShrunk(table.Ring?.Group ?? 0) == true);
 

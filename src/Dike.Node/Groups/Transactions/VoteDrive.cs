@@ -36,7 +36,7 @@ internal sealed class VoteDrive(PreparedTransaction transaction, string layout, 
     private int? Agent => Transaction.LastAgent?.Part;
 
     /// <summary>A delegated transaction has gains only if a deploy has added their rule since, and then the backfill waits for it.</summary>
-    private ImmutableArray<UniqueValue> Gained => Agent is null ? UniqueChanges.Of(Transaction.Effects!, applier).Gained : [];
+    private ImmutableArray<UniqueValue> Gained => Agent is null ? applier.Tables.UniqueChangesOf(Transaction.Effects!).Gained : [];
 
     private bool NeedsClaims => !_isClaimed && (_gainers.Count > 0 || !Gained.IsEmpty);
 

@@ -17,9 +17,9 @@ internal static class ChangeSetFormat
     /// <summary>The first bytes of every change set.</summary>
     public static ReadOnlySpan<byte> Start => (byte[])[.. Magic, Format];
 
-    public static ImmutableArray<IWholeKind> WholeKinds { get; } = [.. RecordTable.Kinds.Select(RequireRule).OfType<IWholeKind>()];
+    public static ImmutableArray<IWholeKind> WholeKinds { get; } = [.. RecordKinds.All.Select(RequireRule).OfType<IWholeKind>()];
 
-    public static ImmutableArray<ITrackedKind> TrackedKinds { get; } = [.. RecordTable.Kinds.OfType<ITrackedKind>()];
+    public static ImmutableArray<ITrackedKind> TrackedKinds { get; } = [.. RecordKinds.All.OfType<ITrackedKind>()];
 
     /// <exception cref="InvalidFrameException">No such kind has that section.</exception>
     public static ITrackedKind TrackedKindOf(SnapshotSection section)

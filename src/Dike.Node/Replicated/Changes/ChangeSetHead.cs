@@ -39,12 +39,12 @@ internal sealed class ChangeSetHead
     /// <exception cref="InvalidFrameException">The set is not for them.</exception>
     public RestoredState Read(RecordTable tables, int group, Slot? held)
     {
-        var header = SnapshotLoader.Header.Read(Single(SnapshotSection.Header));
+        var header = ContentHeader.Read(Single(SnapshotSection.Header));
         var to = new Slot(header.Slot);
         var from = new Slot(ReadNumber(Single(SnapshotSection.Since)));
         byte[] versions = Single(SnapshotSection.Version);
         (int version, int level) =
-            SnapshotLoader.ReadVersion(versions, versions.Length == sizeof(int) ? SnapshotWriter.FormatWithoutLevel : SnapshotWriter.Format);
+            ContentStart.ReadVersion(versions, versions.Length == sizeof(int) ? ContentFormat.WithoutLevel : ContentFormat.Whole);
         Slot[] skipped = [.. this[SnapshotSection.Skipped].Select(item => new Slot(ReadNumber(item)))];
         string machine = tables.Type.Contract.Name;
         string? fault = MemberFormat.TryRead(header.Members, out ImmutableArray<Member> members);
@@ -56,7 +56,7 @@ internal sealed class ChangeSetHead
             : level != tables.Level ? $"it is of feature level {level}, expected {tables.Level}"
             : !HasRevisionOf(tables, to) ? "it is of another revision"
             : null;
-        UInt128 chain = SnapshotLoader.ReadChain(Single(SnapshotSection.Chain));
+        UInt128 chain = ContentStart.ReadChain(Single(SnapshotSection.Chain));
         return fault is null
             ? new RestoredState(to, new(header.Configuration, members), header.LogTime, header.BytesSinceDue, version, chain, skipped, tables, null)
             : throw new InvalidFrameException($"the change set cannot be applied: {fault}");

@@ -152,7 +152,7 @@ internal sealed class ChangeSetReader
 
         if (_target!.Calls is not null)
         {
-            CallMigration.End(_tables);
+            TableMigration.End(_tables);
         }
     }
 

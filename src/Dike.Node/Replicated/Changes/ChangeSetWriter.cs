@@ -109,7 +109,8 @@ internal sealed class ChangeSetWriter : IDisposable
     {
         using CultureScope culture = _tables.States.EnterCulture();
         _cutter.Append(ChangeSetFormat.Start);
-        new ContentStart(_applier, _applier.Description.Group.Value, _applier.Contract.Name, _applier.Schedule.BytesSince).Write(_content);
+        (LogProgress log, int group) = (_applier.Log, _applier.Description.Group.Value);
+        new ContentStart(log, _applier.Version.Number, _tables.Level, group, _applier.Contract.Name, log.Schedule.BytesSince).Write(_content);
         using IEnumerator<bool> steps = ChangeSetFormat.WholeKinds.SelectMany(kind => kind.Save(_tables, _hash, _content)).GetEnumerator();
         while (steps.MoveNext())
         {

@@ -34,7 +34,7 @@ internal readonly record struct CutState(byte Side, int Pieces, long Changed, in
 
     /// <summary>The bytes of the state in a stored value of <see cref="RecordSpace.States"/>.</summary>
     public static int LengthOf(ReadOnlySpan<byte> value) =>
-        Of([RecordSpace.States], value)?.Length ?? value.Length - PackedStates.ReadSlot(value, out _);
+        Of([RecordSpace.States], value)?.Length ?? value.Length - RecordSlot.Read(value, out _);
 
     /// <summary>The whole form of a record that <paramref name="layer"/> shows.</summary>
     public static PackedRecord Join(Layer layer, PackedRecord record) =>
@@ -46,7 +46,7 @@ internal readonly record struct CutState(byte Side, int Pieces, long Changed, in
 
     /// <summary>The share of the whole record. Its pieces count for nothing.</summary>
     public RecordTotals Weigh(ReadOnlySpan<byte> key) =>
-        new(1, 0, 0, (long)key.Length + PackedStates.WriteSlot(stackalloc byte[PackedStates.MaxSlotBytes], Changed).Length + Length, Sum);
+        new(1, 0, 0, (long)key.Length + RecordSlot.Write(stackalloc byte[RecordSlot.MaxBytes], Changed).Length + Length, Sum);
 
     public byte[] KeyOf(ReadOnlySpan<byte> key, int piece)
     {
@@ -80,7 +80,7 @@ internal readonly record struct CutState(byte Side, int Pieces, long Changed, in
 
     private byte[] Read(Layer layer, ReadOnlySpan<byte> key)
     {
-        ReadOnlySpan<byte> slot = PackedStates.WriteSlot(stackalloc byte[PackedStates.MaxSlotBytes], Changed);
+        ReadOnlySpan<byte> slot = RecordSlot.Write(stackalloc byte[RecordSlot.MaxBytes], Changed);
         byte[] value = GC.AllocateUninitializedArray<byte>(slot.Length + Length);
         slot.CopyTo(value);
         int filled = slot.Length;

@@ -141,7 +141,7 @@ internal sealed class DiskRecords(LayerLease top)
 
     private void PutCut(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, Layer into)
     {
-        ReadOnlySpan<byte> state = value[PackedStates.ReadSlot(value, out long changed)..];
+        ReadOnlySpan<byte> state = value[RecordSlot.Read(value, out long changed)..];
         var cutter = new StateCutter(this, key, into, changed, state.Length);
         try
         {

@@ -48,7 +48,7 @@ internal sealed class RecordScale
 
     private UInt128 HashState(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        ReadOnlySpan<byte> state = value[PackedStates.ReadSlot(value, out long changed)..];
+        ReadOnlySpan<byte> state = value[RecordSlot.Read(value, out long changed)..];
         if (value.Length <= ScratchBytes / 4)
         {
             WireWriter writer = Begin();

@@ -12,10 +12,8 @@ internal sealed record ConsumerProgress(ConsumerPosition Reached, ImmutableArray
     public static ConsumerProgress Read(ref WireReader reader) =>
         new(ConsumerPosition.Read(ref reader), reader.List(static (ref one) => (one.Int64(), one.String(int.MaxValue))));
 
-    public override bool Apply(in SystemContext context)
+    public override bool Apply(EventLog log, OutboxTable outbox)
     {
-        EventLog log = context.AppliedRing.Events;
-        OutboxTable outbox = context.AppliedRing.Outbox;
         if (log.Find(Reached.Name) is not { } known || known.Generation != Reached.Generation)
         {
             return false;
@@ -31,7 +29,7 @@ internal sealed record ConsumerProgress(ConsumerPosition Reached, ImmutableArray
             }
         }
 
-        return base.Apply(context);
+        return base.Apply(log, outbox);
     }
 
     protected override void Write(WireWriter writer)

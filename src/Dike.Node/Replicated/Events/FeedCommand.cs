@@ -18,10 +18,8 @@ internal abstract record FeedCommand(SystemCommandKind Kind) : SystemCommand(Kin
         _ => null,
     };
 
-    public override StoredResult Execute(in LogEntry entry, in SystemContext context) =>
-        StoredResult.Done(context.At.Slot, EncodeCount(Apply(context) ? 1 : 0));
-
-    public override bool Apply(in SystemContext context) => context.AppliedRing.Events.Apply(this);
+    /// <returns>Whether it has changed anything.</returns>
+    public virtual bool Apply(EventLog log, OutboxTable outbox) => log.Apply(this);
 }
 
 /// <summary>From the group's leader: its node's retention, and the consumers that its build registers. Others stay as they are.</summary>
@@ -57,10 +55,5 @@ internal sealed record StartConsumer(string Name, bool ReadsStates) : FeedComman
 /// <summary>From an operator.</summary>
 internal sealed record ConsumerOrderMessage(ConsumerOrder Order) : FeedCommand(SystemCommandKind.ConsumerOrder)
 {
-    public override StoredResult Execute(in LogEntry entry, in SystemContext context) =>
-        Order.Action == ConsumerAction.Rewind && context.AppliedRing.Events.RefuseRewind(Order) is { } reason
-            ? StoredResult.Rejected(context.At.Slot, "not-rewound", reason)
-            : base.Execute(entry, context);
-
     protected override void Write(WireWriter writer) => Order.Write(writer);
 }

@@ -4,10 +4,8 @@ namespace Dike.Node.Replicated;
 
 /// <summary>A consumer that this build registers.</summary>
 internal sealed class ConsumerPolicy(MachineContract machine, string consumer, EffectAttribute retries)
-    : AttemptPolicy(machine, new MethodContract(0, Prefix + consumer, IsQuery: false, Consistency.Linearizable, ""), retries)
+    : AttemptPolicy(machine, new MethodContract(0, ParkedEvents.Prefix + consumer, IsQuery: false, Consistency.Linearizable, ""), retries)
 {
-    public const string Prefix = "consumer:";
-
     /// <summary>The name of its position.</summary>
     public string Consumer => consumer;
 

@@ -23,15 +23,21 @@ internal sealed class KeyExpiry
     private static readonly byte[] NotFinal = [0];
     private static readonly byte[] Final = [1];
 
-    private readonly AppliedRing _applier;
+    private readonly RecordTable _tables;
+    private readonly GroupDescription _description;
+    private readonly LogProgress _log;
+    private readonly ActiveVersion _version;
     private readonly OwedWork _owed;
     private readonly MachineCallScratch _scratch;
 
-    private KeyExpiry(AppliedRing applier, uint method)
+    private KeyExpiry(RecordTable tables, GroupDescription description, LogProgress log, ActiveVersion version, uint method)
     {
-        _applier = applier;
-        _owed = new OwedWork(applier);
-        _scratch = new MachineCallScratch(applier.Contract.HasPackables)
+        _tables = tables;
+        _description = description;
+        _log = log;
+        _version = version;
+        _owed = new OwedWork(tables);
+        _scratch = new MachineCallScratch(tables.Contract.HasPackables)
         {
             CheckDeletion = context => _owed.Check(machine: null, method, context, default),
         };
@@ -41,33 +47,38 @@ internal sealed class KeyExpiry
     /// <summary>The generated command that expires a key.</summary>
     public uint Method { get; }
 
+    /// <summary>Whether steps that may write are under way. Their queries are replicated code.</summary>
+    public bool IsWriting { get; set; }
+
     /// <summary>Null if the machine's keys do not expire.</summary>
-    public static KeyExpiry? Of(AppliedRing applier)
-    {
-        MethodContract? command = applier.Contract.Methods.FirstOrDefault(method => method.Name == GeneratedCommands.Expire);
-        bool isGenerated = command is not null && applier.Contract.StateShape.Contains("dikeExpiry", StringComparison.Ordinal);
-        return isGenerated ? new KeyExpiry(applier, command!.Tag) : null;
-    }
+    public static KeyExpiry? Of(RecordTable tables, GroupDescription description, LogProgress log, ActiveVersion version) =>
+        MethodOf(tables.Contract) is { } method ? new KeyExpiry(tables, description, log, version, method) : null;
+
+    /// <summary>The <see cref="Method"/> of a machine, or null if its keys do not expire.</summary>
+    public static uint? MethodOf(MachineContract machine) => machine.StateShape.Contains("dikeExpiry", StringComparison.Ordinal)
+        ? machine.Methods.FirstOrDefault(method => method.Name == GeneratedCommands.Expire)?.Tag
+        : null;
 
     /// <summary>The call that runs <see cref="StateMachineAttribute.OnExpiry"/> and forgets an expired key.</summary>
     public TransactionStep LastStepOf(string key) => new(Method, key, Final);
 
     /// <summary>Whether an expiry timer of the key is due. Only such a key can have expired. It runs no code of the machine.</summary>
     public bool HasDueTimer(string key, long time) =>
-        _applier.Timers.NextDue <= time && (FirstDue(key, NotFinal) <= time || FirstDue(key, Final) <= time);
+        _tables.Timers.NextDue <= time && (FirstDue(key, NotFinal) <= time || FirstDue(key, Final) <= time);
 
     /// <summary>Whether the key's expiry must run before any other command of the key.</summary>
     /// <exception cref="GroupHaltedException">The key's state cannot be imported.</exception>
     public bool IsExpired(string key, long time) => TryFindExpired(key, time, out _, out _);
 
     /// <summary>Whether a query must treat the key as missing: it has expired, and its last command would not keep it.</summary>
-    public bool IsGone(string key, long time)
+    public bool IsGone(string key, long utcTicks)
     {
+        long time = Math.Max(_log.LogTime, utcTicks);
         try
         {
             return TryFindExpired(key, time, out object? machine, out bool hasCommand) && (!hasCommand || LastCommandSucceeds(machine, key, time));
         }
-        catch (Exception error) when (HandlerFailure.IsOfTheProcess(error) && !_applier.Commands.RingSteps.IsWriting)
+        catch (Exception error) when (HandlerFailure.IsOfTheProcess(error) && !IsWriting)
         {
             // A query must not halt one replica after another. It meets a damaged state again by itself.
             return false;
@@ -75,12 +86,16 @@ internal sealed class KeyExpiry
     }
 
     /// <summary>Whether the expiry timer of any key is due. It runs no code of the machine.</summary>
-    public bool MayHaveExpired(long time) => _applier.Timers.NextDue <= time && _applier.Timers.KeysDueAt(time, Method).Any();
+    public bool MayHaveExpired(long utcTicks)
+    {
+        long time = Math.Max(_log.LogTime, utcTicks);
+        return _tables.Timers.NextDue <= time && _tables.Timers.KeysDueAt(time, Method).Any();
+    }
 
     /// <summary>How many keys are gone, or null if there may be more than <see cref="MostPerScan"/>.</summary>
     public int? CountGone(long time)
     {
-        string[] keys = [.. _applier.Timers.KeysDueAt(time, Method).Take(MostPerScan + 1)];
+        string[] keys = [.. _tables.Timers.KeysDueAt(time, Method).Take(MostPerScan + 1)];
         return keys.Length > MostPerScan ? null : keys.Distinct(StringComparer.Ordinal).Count(key => IsGone(key, time));
     }
 
@@ -90,7 +105,7 @@ internal sealed class KeyExpiry
         OutboxItem? awaited = _owed.FindAwaitedItem(key);
         long? lateDue = FindLateTimer(key, time);
         long? owedDue = _owed.FindAwaitedTimer(key)?.Id.Due;
-        if ((awaited is null && lateDue is null && owedDue is null) || _applier.States.Find(key, caches: false) is not { } machine)
+        if ((awaited is null && lateDue is null && owedDue is null) || _tables.States.Find(key, caches: false) is not { } machine)
         {
             return null;
         }
@@ -112,8 +127,8 @@ internal sealed class KeyExpiry
     }
 
     /// <summary>When the first of the key's own timers was due, if that has passed; or null.</summary>
-    private long? FindLateTimer(string key, long time) => _applier.Tables.Level >= FeatureLevels.PromptExpiry
-        ? _applier.Timers.Of(key).TakeWhile(timer => timer.Id.Due <= time).FirstOrDefault(timer => timer.Method != Method)?.Id.Due
+    private long? FindLateTimer(string key, long time) => _tables.Level >= FeatureLevels.PromptExpiry
+        ? _tables.Timers.Of(key).TakeWhile(timer => timer.Id.Due <= time).FirstOrDefault(timer => timer.Method != Method)?.Id.Due
         : null;
 
     private ExpiryProbe Probe(object machine, string key, long time)
@@ -132,8 +147,8 @@ internal sealed class KeyExpiry
         hasCommand = false;
 
         // A transaction has found a locked key alive, and may renew it.
-        if (!HasDueTimer(key, time) || _applier.Transactions.IsLocked(key) || _owed.DelaysExpiry(key)
-            || _applier.States.Find(key, caches: false) is not { } found)
+        if (!HasDueTimer(key, time) || _tables.Transactions.IsLocked(key) || _owed.DelaysExpiry(key)
+            || _tables.States.Find(key, caches: false) is not { } found)
         {
             return false;
         }
@@ -151,18 +166,18 @@ internal sealed class KeyExpiry
         // The timer that is set together with a final one counts only if that keeps the key.
         long due = FirstDue(key, Final) is null ? FirstDue(key, NotFinal) ?? long.MaxValue : long.MaxValue;
         long end = due <= time ? Math.Max(deadline, due) : deadline;
-        return _applier.Timers.Of(key).TakeWhile(timer => timer.Id.Due <= end).Any(timer => timer.Method != Method);
+        return _tables.Timers.Of(key).TakeWhile(timer => timer.Id.Due <= end).Any(timer => timer.Method != Method);
     }
 
     /// <summary>Tries the command on a copy, and drops all that it does.</summary>
     private bool LastCommandSucceeds(object machine, string key, long time)
     {
-        if (!_applier.States.TryCopy(machine, out object? copy, out _))
+        if (!_tables.States.TryCopy(machine, out object? copy, out _))
         {
             return false;
         }
 
-        ChangeLog.Current = _applier.Type.HasStateCollections ? new ChangeLog() : null;
+        ChangeLog.Current = _tables.Type.HasStateCollections ? new ChangeLog() : null;
         try
         {
             return Invoke(copy, MakeContext(key, time));
@@ -181,24 +196,24 @@ internal sealed class KeyExpiry
     {
         _scratch.Prepare(() => context);
         var call = new MachineCall(Method, Final, _scratch);
-        _applier.Type.Invoke(machine, ref call);
+        _tables.Type.Invoke(machine, ref call);
         return call.IsKept;
     }
 
-    private long? FirstDue(string key, byte[] arguments) => _applier.Timers.FirstDue(new PendingTimer(default, key, Method, arguments));
+    private long? FirstDue(string key, byte[] arguments) => _tables.Timers.FirstDue(new PendingTimer(default, key, Method, arguments));
 
     private CommandContext MakeContext(string key, long time) => new(
-        _applier.Contract.Name,
-        _applier.Description.Partition,
+        _tables.Contract.Name,
+        _description.Partition,
         key,
-        _applier.Applied.Value + 1 + _applier.States.IndexOffset,
-        _applier.Version.Number,
+        _log.Applied.Value + 1 + _tables.States.IndexOffset,
+        _version.Number,
         new DateTimeOffset(time, TimeSpan.Zero),
         seed: 0,
         CommandId.None)
     {
-        Ring = _applier.Description.Ring,
-        Group = _applier.Description.Group.Value,
-        Contract = _applier.Contract,
+        Ring = _description.Ring,
+        Group = _description.Group.Value,
+        Contract = _tables.Contract,
     };
 }

@@ -10,14 +10,16 @@ namespace Dike.Node.Replicated;
 /// effect or a dead letter either. A schedule never ends, so it ends with its key. Needs <see cref="FeatureLevels.OwedWork"/>.
 /// </summary>
 /// <remarks>Builds of one revision may differ in whether an effect has a result command, so nothing here depends on that.</remarks>
-internal sealed class OwedWork(AppliedRing applier)
+internal sealed class OwedWork(RecordTable tables)
 {
     private const int MostNamed = 20;
+
+    private readonly uint? _expiry = KeyExpiry.MethodOf(tables.Contract);
 
     // What the earlier commands of a transaction or procedure will leave, by key.
     private readonly Dictionary<string, List<CommandOutput>> _uncommitted = new(StringComparer.Ordinal);
 
-    public bool IsActive => applier.Tables.Level >= FeatureLevels.OwedWork;
+    public bool IsActive => tables.Level >= FeatureLevels.OwedWork;
 
     public void NoteUncommitted(string key, CommandOutput output)
     {
@@ -31,10 +33,10 @@ internal sealed class OwedWork(AppliedRing applier)
 
     /// <summary>The key's oldest effect, wait or result that is under way, or its oldest failed timer. An expiry waits for it.</summary>
     public OutboxItem? FindAwaitedItem(string key) =>
-        applier.Tables.Level >= FeatureLevels.PatientExpiry ? Array.Find(applier.Outbox.OwnedBy(key), IsAwaited) : null;
+        tables.Level >= FeatureLevels.PatientExpiry ? Array.Find(tables.Outbox.OwnedBy(key), IsAwaited) : null;
 
     /// <summary>The key's next single timer. An expiry waits for it.</summary>
-    public PendingTimer? FindAwaitedTimer(string key) => IsActive ? applier.Timers.Of(key).FirstOrDefault(IsOwed) : null;
+    public PendingTimer? FindAwaitedTimer(string key) => IsActive ? tables.Timers.Of(key).FirstOrDefault(IsOwed) : null;
 
     public bool DelaysExpiry(string key) => FindAwaitedItem(key) is not null || FindAwaitedTimer(key) is not null;
 
@@ -47,13 +49,13 @@ internal sealed class OwedWork(AppliedRing applier)
     public void Check(object? machine, uint command, CommandContext context, in Occasion at)
     {
         // The timers and effects of a partition's one state outlive it.
-        if (!IsActive || applier.Contract.Scope != StateScope.Key || context.ExpiryProbe is not null)
+        if (!IsActive || tables.Contract.Scope != StateScope.Key || context.ExpiryProbe is not null)
         {
             return;
         }
 
         IEnumerable<string> owed = NameWork(command, context, at);
-        if (machine is not null && applier.Type.FindOwedByWorkflow(machine, context) is { } workflow)
+        if (machine is not null && tables.Type.FindOwedByWorkflow(machine, context) is { } workflow)
         {
             owed = owed.Prepend(workflow);
         }
@@ -65,7 +67,7 @@ internal sealed class OwedWork(AppliedRing applier)
         else if (owed.FirstOrDefault() is { } first)
         {
             string method = context.IsErased ? nameof(CommandContext.Erase) : nameof(CommandContext.Forget);
-            string remedy = command == applier.Expiry?.Method
+            string remedy = command == _expiry
                 ? "If its OnExpiry command starts that work, send a message to another key instead."
                 : "Wait until that work has ended, or cancel it.";
             throw new DeletionRefusedException(
@@ -77,7 +79,7 @@ internal sealed class OwedWork(AppliedRing applier)
 
     private IEnumerable<string> NameWork(uint command, CommandContext context, in Occasion at)
     {
-        var work = new KeyBacklog([.. applier.Timers.Of(context.Key)], [.. applier.Outbox.OwnedBy(context.Key)], applier.Timers.Calls);
+        var work = new KeyBacklog([.. tables.Timers.Of(context.Key)], [.. tables.Outbox.OwnedBy(context.Key)], tables.Timers.Calls);
         foreach (CommandOutput earlier in _uncommitted.GetValueOrDefault(context.Key) ?? [])
         {
             work.Follow(earlier);
@@ -108,15 +110,15 @@ internal sealed class OwedWork(AppliedRing applier)
         };
     }
 
-    private string? NameOf(HeldCommand call) => applier.Contract.Find(call.Method)?.Name;
+    private string? NameOf(HeldCommand call) => tables.Contract.Find(call.Method)?.Name;
 
     private bool IsOwed(PendingTimer timer) => timer.Every is null && !IsGenerated(timer.Method);
 
     private bool IsAwaited(OutboxItem item) => item.Kind == WorkKind.FailedTimer
-        ? applier.Outbox.KeepsTimers && !IsGenerated(item.Method)
+        ? tables.Outbox.KeepsTimers && !IsGenerated(item.Method)
         : item is { IsOrphan: false, Failure: null };
 
     /// <summary>An expiry must not wait for itself, and a workflow answers for its own timers.</summary>
-    private bool IsGenerated(uint method) => method == applier.Expiry?.Method
-        || (applier.Type.HasWorkflow && applier.Contract.Find(method)?.Name is GeneratedCommands.Timer or GeneratedCommands.Failed);
+    private bool IsGenerated(uint method) => method == _expiry
+        || (tables.Type.HasWorkflow && tables.Contract.Find(method)?.Name is GeneratedCommands.Timer or GeneratedCommands.Failed);
 }

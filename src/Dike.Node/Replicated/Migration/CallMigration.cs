@@ -43,94 +43,6 @@ internal sealed class CallMigration
     /// <summary>Null if this build has every stored command and reads its bytes as they are.</summary>
     public static CallMigration? From(string storedSchema, MachineType type) => Plans.GetOrCreateValue(type).GetOrAdd(storedSchema, Plan, type);
 
-    /// <summary>Contracts list an effect as a command, so no conversion notices that one has become the other.</summary>
-    /// <exception cref="MigrationException">That happened to the method of a pending call.</exception>
-    public static void RequireKinds(RecordTable table)
-    {
-        Array.ForEach(table.Outbox.ToArray(), item => RequireKind(item, table));
-        Array.ForEach([.. table.Timers.Methods], method => RequireKind(method, isEffect: false, table.Type));
-        RequireKinds(table.Transactions, table);
-    }
-
-    /// <inheritdoc cref="RequireKinds(RecordTable)"/>
-    public static void RequireKinds(TransactionTable transactions, RecordTable table)
-    {
-        CommandOutput[] prepared = [.. transactions.Prepared.Select(one => one.Effects?.Output ?? CommandOutput.None)];
-        Array.ForEach([.. prepared.SelectMany(output => output.Drafts, (_, draft) => draft.Item)], item => RequireKind(item, table));
-        foreach (uint method in prepared.SelectMany(output => output.Timers, (_, timer) => timer.Method)
-            .Concat(transactions.Waiters.Select(waiter => waiter.Method)))
-        {
-            RequireKind(method, isEffect: false, table.Type);
-        }
-    }
-
-    /// <inheritdoc cref="RequireKinds(RecordTable)"/>
-    public static void RequireKind(OutboxItem item, RecordTable table)
-    {
-        if (item.Kind != WorkKind.Message && (item.Kind != WorkKind.FailedTimer || table.Outbox.KeepsTimers))
-        {
-            RequireKind(item.Method, item.Kind is WorkKind.Effect or WorkKind.Event or WorkKind.ParkedEvent, table.Type);
-        }
-    }
-
-    /// <inheritdoc cref="RequireKinds(RecordTable)"/>
-    public static void RequireKind(uint tag, bool isEffect, MachineType type)
-    {
-        if (type.Contract.Find(tag) is { } method && method.IsEffect != isEffect)
-        {
-            throw new MigrationException(type.Schema.RefuseOtherKind(method.Name, isEffect));
-        }
-    }
-
-    /// <summary>Drops what only the stored form of the records needed. It follows the last migrated record.</summary>
-    public static void End(RecordTable table)
-    {
-        table.Layouts.Prune();
-        if (table.Outbox.Messages.Count == 0)
-        {
-            table.Outbox.Head.Signatures.Clear();
-        }
-    }
-
-    /// <summary>Converts a table that was loaded from the stored build's records. Call it once.</summary>
-    /// <exception cref="MigrationException">A pending call cannot run on this build. The table is unchanged.</exception>
-    public void Migrate(RecordTable table)
-    {
-        (bool IsKept, PendingTimer Timer)[] timers = [.. table.Timers.All.Select(timer => (TryMigrate(ref timer), timer))];
-        (bool IsKept, OutboxItem Item)[] items = [.. table.Outbox.ToArray().Select(item => (TryMigrate(ref item, table.Outbox), item))];
-        (bool IsKept, StoredEvent Event)[] events = [.. table.Events.Retained.ToArray().Select(one => (Events.TryMigrate(ref one), one))];
-        LayoutMarks marks = MigrateTransactions(table);
-        foreach ((bool isKept, PendingTimer timer) in timers)
-        {
-            table.Timers.Take(timer.Id, timer.Id.Due);
-            Keep(isKept, timer, table.Timers.Add, SnapshotSection.Timers, RecordId.Of(timer.Id));
-        }
-
-        Array.ForEach(Array.FindAll(items, one => !one.IsKept), one => table.Outbox.Discard(one.Item.Sequence));
-        Array.ForEach(items, one => Keep(one.IsKept, one.Item, table.Outbox.Put, SnapshotSection.Outbox, new(one.Item.Sequence)));
-        EventQueue retained = table.Events.Retained = new EventQueue();
-        Array.ForEach(events, one => Keep(one.IsKept, one.Event, kept => retained.Add(kept), SnapshotSection.Events, new(one.Event.Sequence)));
-        table.Sessions.ReplaceResults(marks.Mark);
-        foreach (IdempotencyRecord record in table.Sessions.Idempotency.All)
-        {
-            table.Sessions.Idempotency.Put(marks.Mark(record));
-        }
-
-        End(table);
-
-        void Keep<T>(bool isKept, T record, Action<T> add, SnapshotSection kind, RecordId id)
-        {
-            if (isKept)
-            {
-                add(record);
-            }
-            else
-            {
-                table.Revision.Dropped.Add(kind, id);
-            }
-        }
-    }
-
     /// <returns>False if this build drops the timer.</returns>
     /// <exception cref="MigrationException">It cannot run on this build.</exception>
     public bool TryMigrate(ref PendingTimer timer)
@@ -157,24 +69,24 @@ internal sealed class CallMigration
     /// <summary>Converts the transactions, which must be in their stored form, like the layouts.</summary>
     /// <returns>The marks for the stored results.</returns>
     /// <exception cref="MigrationException">A pending call cannot run on this build. The table is unchanged.</exception>
-    public LayoutMarks MigrateTransactions(RecordTable table)
+    public LayoutMarks MigrateTransactions(TransactionTable table, LayoutTable layouts)
     {
-        Waiter[] waiters = [.. table.Transactions.Waiters.Select(Convert)];
-        PreparedTransaction[] prepared = [.. table.Transactions.Prepared.Select(Convert)];
+        Waiter[] waiters = [.. table.Waiters.Select(Convert)];
+        PreparedTransaction[] prepared = [.. table.Prepared.Select(Convert)];
         if (waiters.Length > 1 && waiters.Sum(waiter => (long)waiter.Arguments.Length) > TransactionTable.MostWaitingBytes)
         {
             throw new MigrationException($"Too many calls of {_contract.Name} wait for locks. Let the previous build finish their transactions.");
         }
 
-        Array.ForEach([.. table.Transactions.Waiters], table.Transactions.Remove);
-        bool allFit = waiters.All(table.Transactions.TryAdd);
+        Array.ForEach([.. table.Waiters], table.Remove);
+        bool allFit = waiters.All(table.TryAdd);
         Invariant.Require(allFit, $"{waiters.Length} converted waiters do not fit the queue");
-        var marks = new LayoutMarks(table.Layouts, _contract.Name, _stored.Schema.Text);
+        var marks = new LayoutMarks(layouts, _contract.Name, _stored.Schema.Text);
         foreach (PreparedTransaction transaction in prepared)
         {
             // The stored form leaves, because the table has counted the timers that the conversion has dropped.
-            table.Transactions.Remove(table.Transactions.Find(transaction.Id)!);
-            table.Transactions.Add(WithOutput(
+            table.Remove(table.Find(transaction.Id)!);
+            table.Add(WithOutput(
                 transaction with { Layout = marks.Mark(transaction.Layout) },
                 output => output with { Answers = [.. output.Answers.Select(answer => (answer.CommandId, marks.Mark(answer.Result)))] }));
         }
@@ -189,13 +101,13 @@ internal sealed class CallMigration
         {
             converted = entry.Kind switch
             {
-                LogEntryKind.Command when entry.Method == TransactionPart.Tag && SystemCommand.Decode(entry.Arguments.Span) is Delivery batch =>
+                LogEntryKind.Command when entry.Method == TransactionPart.Tag && SystemCommands.Decode(entry.Arguments.Span) is Delivery batch =>
                     entry with { Arguments = (batch with { Letters = [.. batch.Letters.SelectMany(ConvertOrDrop)] }).Encode() },
                 LogEntryKind.Command => entry with { Arguments = Convert(new(entry.Method, entry.Key, entry.Arguments), "logged call") },
 
                 // A decision does not say which commands its values belong to.
                 LogEntryKind.Leader when _changesResults
-                    && SystemCommand.Decode(entry.Arguments.Span) is DecideTransaction { Result.Value.IsEmpty: false } decision =>
+                    && SystemCommands.Decode(entry.Arguments.Span) is DecideTransaction { Result.Value.IsEmpty: false } decision =>
                     LogEntry.OfLeader(decision with { Result = decision.Result with { ValueLayout = LayoutTable.Lost } }, entry.Holder),
                 _ => entry,
             };
@@ -316,7 +228,7 @@ internal sealed class CallMigration
     private TransactionStep ConvertVotes(TransactionStep call)
     {
         if (call.Method != TransactionPart.Tag
-            || SystemCommand.Decode(call.Arguments.Span) is not BeginTransaction begin
+            || SystemCommands.Decode(call.Arguments.Span) is not BeginTransaction begin
             || begin.Plan is not GatheredVotes { Result.Status: CallStatus.Done } votes)
         {
             return call;

@@ -7,7 +7,7 @@ namespace Dike.Node.Replicated;
 /// The layouts that stored results and prepared transactions name, by their hashes. A layout is the schema text of one or more machines. If it
 /// lacks the group's own machine, that has the layout of the current revision; 0 names the empty text. Replicated state.
 /// </summary>
-internal sealed class LayoutTable(RecordTable table)
+internal sealed class LayoutTable(SessionTable sessions, TransactionTable transactions)
 {
     /// <summary>Names no text: the value cannot be read any more.</summary>
     public const ulong Lost = 1;
@@ -29,9 +29,6 @@ internal sealed class LayoutTable(RecordTable table)
         DescribedParts.Strip(method, arguments, out ReadOnlySpan<byte> text);
         return IdOf(text);
     }
-
-    public static HashSet<ulong> NamedBy(IEnumerable<StoredResult> results) =>
-        [.. results.SelectMany(result => new[] { result.PrintLayout, result.ValueLayout })];
 
     /// <summary>Null for <see cref="Lost"/>.</summary>
     public string? Find(ulong id) => id == 0 ? "" : _texts.GetValueOrDefault(id);
@@ -83,10 +80,10 @@ internal sealed class LayoutTable(RecordTable table)
     /// <summary>Drops the layouts that nothing names.</summary>
     public void Prune()
     {
-        IReadOnlyCollection<PreparedTransaction> prepared = table.Transactions.Prepared;
-        HashSet<ulong> named = NamedBy(table.Sessions.Sorted().SelectMany(session => session.Open.ToArray(), (_, open) => open.Result)
+        IReadOnlyCollection<PreparedTransaction> prepared = transactions.Prepared;
+        HashSet<ulong> named = StoredResult.LayoutsOf(sessions.Sorted().SelectMany(session => session.Open.ToArray(), (_, open) => open.Result)
             .Concat(prepared.SelectMany(one => one.Effects?.Output.Answers ?? [], (_, answer) => answer.Result)));
-        named.UnionWith(table.Sessions.Idempotency.Layouts(forBackup: false));
+        named.UnionWith(sessions.Idempotency.Layouts(forBackup: false));
         foreach (ulong id in _texts.Keys.Except(named).Except(prepared.Select(one => one.Layout)).ToArray())
         {
             Bytes -= sizeof(char) * _texts[id].Length;

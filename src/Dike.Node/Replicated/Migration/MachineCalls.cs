@@ -25,7 +25,7 @@ internal sealed record MachineCalls(MachineSchema Schema, Func<uint, MethodContr
     /// <param name="convert">Takes a command and its machine.</param>
     public static ReadOnlyMemory<byte> Rewrite(string machine, TransactionStep call, Func<string, TransactionStep, ReadOnlyMemory<byte>> convert)
     {
-        return call.Method != TransactionPart.Tag ? convert(machine, call) : SystemCommand.Decode(call.Arguments.Span) switch
+        return call.Method != TransactionPart.Tag ? convert(machine, call) : SystemCommands.Decode(call.Arguments.Span) switch
         {
             BeginTransaction begin =>
                 (begin with { Parts = [.. begin.Parts.Select(part => part with { Steps = All(part.Address.Machine, part.Steps) })] }).Encode(),

@@ -14,11 +14,8 @@ internal abstract record AttemptCommand(SystemCommandKind Kind, long Sequence, G
         _ => null,
     };
 
-    public override StoredResult Execute(in LogEntry entry, in SystemContext context)
-    {
-        Apply(context);
-        return StoredResult.Done(context.At.Slot, default);
-    }
+    /// <returns>Whether it has changed anything.</returns>
+    public abstract bool Apply(OutboxTable table);
 
     protected OutboxItem? FindEffect(OutboxTable table) => table.Effects.Find(Sequence) is { } effect && effect.EffectId == EffectId ? effect : null;
 
@@ -37,9 +34,8 @@ internal abstract record AttemptCommand(SystemCommandKind Kind, long Sequence, G
 internal sealed record CountAttempt(long Sequence, Guid EffectId, int Number, ulong Nonce)
     : AttemptCommand(SystemCommandKind.CountAttempt, Sequence, EffectId)
 {
-    public override bool Apply(in SystemContext context)
+    public override bool Apply(OutboxTable table)
     {
-        OutboxTable table = context.AppliedRing.Outbox;
         OutboxItem? effect = FindEffect(table);
         EffectControl control = effect?.Control ?? EffectControl.None;
         bool isGranted = effect is { Stop: EffectStop.None } && Number == control.Attempts + 1;
@@ -63,10 +59,9 @@ internal sealed record CountAttempt(long Sequence, Guid EffectId, int Number, ul
 /// <summary>Stores the count of an effect without a limit after a failed attempt. The next attempt does not wait for it.</summary>
 internal sealed record SaveAttempts(long Sequence, Guid EffectId, int Attempts) : AttemptCommand(SystemCommandKind.SaveAttempts, Sequence, EffectId)
 {
-    public override bool Apply(in SystemContext context)
+    public override bool Apply(OutboxTable table)
     {
         Invariant.Require(Attempts > 0, $"effect {Sequence} has failed {Attempts} times");
-        OutboxTable table = context.AppliedRing.Outbox;
         OutboxItem? effect = FindEffect(table);
         EffectControl control = effect?.Control ?? EffectControl.None;
         if (effect is null || Attempts <= control.Attempts)
@@ -89,9 +84,8 @@ internal sealed record SaveAttempts(long Sequence, Guid EffectId, int Attempts) 
 internal sealed record SaveHeartbeat(long Sequence, Guid EffectId, DikeHeartbeat Heartbeat)
     : AttemptCommand(SystemCommandKind.SaveHeartbeat, Sequence, EffectId)
 {
-    public override bool Apply(in SystemContext context)
+    public override bool Apply(OutboxTable table)
     {
-        OutboxTable table = context.AppliedRing.Outbox;
         if (FindEffect(table) is not { } effect)
         {
             return false;

@@ -54,6 +54,13 @@ internal sealed record Delivery(SystemCommandKind Kind, int Group, ulong Outbox,
 
     private bool HasOrigins => Letters.Any(static letter => letter.Origin is not null);
 
+    /// <summary>The arguments of the call from which a leader has made a local delivery.</summary>
+    public static byte[] AsSent(ReadOnlySpan<byte> logged) =>
+        [(byte)(logged[0] == (byte)SystemCommandKind.LocalMessages ? SystemCommandKind.Messages : SystemCommandKind.Results), .. logged[1..]];
+
+    public static bool IsLocalIn(in LogEntry entry) =>
+        entry is { Method: TransactionPart.Tag, Arguments.Span: [(byte)SystemCommandKind.LocalMessages or (byte)SystemCommandKind.LocalResults, ..] };
+
     public static Delivery Read(SystemCommandKind kind, ref WireReader reader)
     {
         var delivery = new Delivery(kind, reader.Int32(), reader.UInt64(), reader.String(FrameLimits.MaxNameBytes), reader.List(ReadLetter))

@@ -19,14 +19,6 @@ internal abstract record OutboxCommand(SystemCommandKind Kind) : SystemCommand(K
         SystemCommandKind.WithdrawCall => new WithdrawCall(reader.Int64(), reader.Guid(), reader.Bool()),
         _ => null,
     };
-
-    public override StoredResult Execute(in LogEntry entry, in SystemContext context)
-    {
-        int count = OutboxRules.Apply(this, context.AppliedRing, context.At.Slot);
-        return StoredResult.Done(context.At.Slot, this is OrderMessage ? EncodeCount(count) : default);
-    }
-
-    public override bool Apply(in SystemContext context) => OutboxRules.Apply(this, context.AppliedRing, context.At.Slot) > 0;
 }
 
 /// <summary>From the group's leader: these messages have arrived, or these effects without a result command have succeeded.</summary>

@@ -14,8 +14,8 @@ internal sealed class ActiveRevision(MachineType type)
 
     public BuildRevision Build { get; } = BuildRevision.Of(type);
 
-    /// <summary>The tables of a shared log's rings. Its revision covers them, and they switch together.</summary>
-    public IReadOnlyList<RecordTable> Rings { get; init; } = [];
+    /// <summary>Those of a shared log's rings. Its revision covers them, and they switch together.</summary>
+    public List<ActiveRevision> Rings { get; } = [];
 
     /// <summary>Null until the log names one.</summary>
     public Revision? Current { get; private set; }
@@ -33,11 +33,11 @@ internal sealed class ActiveRevision(MachineType type)
     public string? Refusal { get => field ?? (Rings.Count == 0 ? null : RefusingRing?.Refusal); set; }
 
     /// <summary>That of the first hosted ring that could not be migrated, or null.</summary>
-    public ActiveRevision? RefusingRing => Rings.FirstOrDefault(static ring => ring.Revision.Refusal is not null)?.Revision;
+    public ActiveRevision? RefusingRing => Rings.FirstOrDefault(static ring => ring.Refusal is not null);
 
     /// <summary>The sum of the migrated states' hashes. Replicas compare it before a switch, because a migration method is user code.</summary>
     public ulong MigratedHash =>
-        Rings.Aggregate(unchecked(StatesHash + PreparedHash), static (sum, ring) => unchecked(sum + ring.Revision.MigratedHash));
+        Rings.Aggregate(unchecked(StatesHash + PreparedHash), static (sum, ring) => unchecked(sum + ring.MigratedHash));
 
     /// <summary>The keys' part of that sum. It is of the bytes that the table holds, so a state can leave it without a second migration.</summary>
     public ulong StatesHash { get; set; }
@@ -49,7 +49,7 @@ internal sealed class ActiveRevision(MachineType type)
 
     /// <summary>How many timers and outbox items the migration has deleted, for the node's log.</summary>
     public int DroppedCalls =>
-        Dropped.CountOf(SnapshotSection.Timers) + Dropped.CountOf(SnapshotSection.Outbox) + Rings.Sum(static ring => ring.Revision.DroppedCalls);
+        Dropped.CountOf(SnapshotSection.Timers) + Dropped.CountOf(SnapshotSection.Outbox) + Rings.Sum(static ring => ring.DroppedCalls);
 
     public bool Migrates => _migration is not null;
 
@@ -101,7 +101,7 @@ internal sealed class ActiveRevision(MachineType type)
         (Current, Since, IsForeign, _migration) = (change.To, slot, false, null);
         (StatesHash, PreparedHash) = (0, 0);
         Dropped.Clear();
-        foreach (ActiveRevision ring in Rings.Select(static ring => ring.Revision))
+        foreach (ActiveRevision ring in Rings)
         {
             if (change.To.Find(ring.Machine) is { } next && (ring.IsForeign || ring.Current != next.Revision))
             {

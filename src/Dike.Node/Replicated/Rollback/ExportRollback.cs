@@ -4,8 +4,8 @@ namespace Dike.Node.Replicated;
 /// For <see cref="UndoKind.Export"/>. It exports the state that each command leaves, and that is the next undo point. So a rollback runs only
 /// those commands again that a proof has spared the export.
 /// </summary>
-internal sealed class ExportRollback(AppliedRing applier, HandlerInvoker handler, UndoPoints points, IHandlerNotes? notes)
-    : ReplayRollback(applier, handler, points, checksState: true)
+internal sealed class ExportRollback(MachineType type, HandlerInvoker handler, UndoPoints points, IHandlerNotes? notes)
+    : ReplayRollback(type, handler, points, checksState: true)
 {
     public override Settlement Settle(ref KeptMachine kept, ChangeLog? changes, out Exception? failure)
     {

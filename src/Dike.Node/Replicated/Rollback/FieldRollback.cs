@@ -17,7 +17,7 @@ internal sealed class FieldRollback(HandlerInvoker handler, UndoPoints points) :
 
     public override void Undo(ref KeptMachine kept, uint method, in CommandOutcome outcome)
     {
-        if (_original is not null && CommandRules.IsOverruled(outcome.Result))
+        if (_original is not null && IsOverruled(outcome.Result))
         {
             kept.Machine = _original;
         }

@@ -12,6 +12,9 @@ internal abstract class KeyRollback(bool checksState, ChangeLog? log = null)
 
     public ChangeLog? Log => log;
 
+    /// <summary>Whether the group has refused what the handler itself has accepted and written.</summary>
+    public static bool IsOverruled(StoredResult result) => VoteCodec.Read(result) == Vote.StartAgain || IndexLimit.IsRefusal(result);
+
     /// <returns>Why the machine could not be restored, so that the command must not run; or null.</returns>
     public virtual Exception? Prepare(ref KeptMachine kept) => null;
 

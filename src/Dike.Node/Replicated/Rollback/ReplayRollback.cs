@@ -4,7 +4,7 @@ using Dike.Workflows;
 namespace Dike.Node.Replicated;
 
 /// <summary>For <see cref="UndoKind.Replay"/>. It imports the machine's undo point, and runs the commands since then again.</summary>
-internal class ReplayRollback(AppliedRing applier, HandlerInvoker handler, UndoPoints points, bool checksState) : KeyRollback(checksState)
+internal class ReplayRollback(MachineType type, HandlerInvoker handler, UndoPoints points, bool checksState) : KeyRollback(checksState)
 {
     protected UndoPoints Points => points;
 
@@ -26,16 +26,16 @@ internal class ReplayRollback(AppliedRing applier, HandlerInvoker handler, UndoP
 
     public sealed override void Undo(ref KeptMachine kept, uint method, in CommandOutcome outcome)
     {
-        if (HasRejectedBeforeWriting(applier.Type, method, outcome))
+        if (HasRejectedBeforeWriting(type, method, outcome))
         {
             points.Pass(handler.At.Slot);
             return;
         }
 
-        IEnumerable<PastCommand> commands = points.CommandsOf(kept, handler.Key, handler.At.Slot, applier.Description.Group);
+        IEnumerable<PastCommand> commands = points.CommandsOf(kept, handler.Key, handler.At.Slot, handler.Group);
         try
         {
-            object machine = applier.Type.Import(kept.Point!.Export.WrittenSpan);
+            object machine = type.Import(kept.Point!.Export.WrittenSpan);
 
             // The commands since the point were quick because they continued a workflow's run, so they must do that again.
             RunHandover? handover = null;

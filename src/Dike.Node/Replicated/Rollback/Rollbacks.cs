@@ -8,18 +8,18 @@ internal sealed class Rollbacks
     private readonly ExportRollback _export;
     private readonly CollectionRollback? _collections;
 
-    public Rollbacks(AppliedRing applier, HandlerInvoker handler, UndoPoints points, IHandlerNotes? notes)
+    public Rollbacks(MachineType type, HandlerInvoker handler, UndoPoints points, IHandlerNotes? notes)
     {
         _fields = new FieldRollback(handler, points);
-        _replay = new ReplayRollback(applier, handler, points, checksState: false);
-        _export = new ExportRollback(applier, handler, points, notes);
-        if (applier.Type.HasStateCollections)
+        _replay = new ReplayRollback(type, handler, points, checksState: false);
+        _export = new ExportRollback(type, handler, points, notes);
+        if (type.HasStateCollections)
         {
-            Tracked = new TrackedState(applier.Type);
-            _collections = new CollectionRollback(applier.Type, handler, Tracked, notes);
+            Tracked = new TrackedState(type);
+            _collections = new CollectionRollback(type, handler, Tracked, notes);
         }
 
-        WithoutProof = Of(applier.Contract.Undo);
+        WithoutProof = Of(type.Contract.Undo);
     }
 
     /// <summary>Null for a machine without state collections.</summary>

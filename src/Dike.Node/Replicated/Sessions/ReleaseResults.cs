@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
@@ -13,20 +12,6 @@ internal sealed record ReleaseResults(ImmutableArray<SessionRelease> Releases) :
 
     public static ReleaseResults? TryRead(ref WireReader reader) =>
         reader.Byte() == (byte)SystemCommandKind.ReleaseResults ? new(reader.List(SessionRelease.Read)) : null;
-
-    public override StoredResult Execute(in LogEntry entry, in SystemContext context)
-    {
-        RecordTable tables = context.AppliedRing.Tables;
-        Invariant.Require(tables.Level >= Level, $"a release at level {tables.Level}");
-        foreach (SessionRelease release in Releases)
-        {
-            tables.Sessions.Release(release);
-        }
-
-        return StoredResult.Done(context.At.Slot, default);
-    }
-
-    public override bool Apply(in SystemContext context) => false;
 
     protected override void Write(WireWriter writer) => writer.List(Releases, release => release.Write(writer));
 }

@@ -8,12 +8,9 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal static class SnapshotChanges
 {
-    /// <summary>Stands before the format of the content that the sets follow. Needs <see cref="FeatureLevels.SplitSets"/>.</summary>
-    public const byte Format = 7;
-
     /// <summary>The first bytes of a snapshot.</summary>
     public static byte[] Start(byte format, bool hasChanges) =>
-        hasChanges ? [.. SnapshotWriter.Magic, Format, format] : [.. SnapshotWriter.Magic, format];
+        hasChanges ? [.. ContentFormat.Magic, ContentFormat.WithChanges, format] : [.. ContentFormat.Magic, format];
 
     /// <summary>Adds a piece of one set.</summary>
     public static void Append(ContentWriter content, ReadOnlySpan<byte> piece)
@@ -51,6 +48,6 @@ internal static class SnapshotChanges
             }
         }
 
-        return set is null ? state with { Format = Format } : throw new InvalidFrameException("its last change set is cut short");
+        return set is null ? state with { Format = ContentFormat.WithChanges } : throw new InvalidFrameException("its last change set is cut short");
     }
 }

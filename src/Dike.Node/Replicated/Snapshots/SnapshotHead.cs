@@ -10,15 +10,11 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal static class SnapshotHead
 {
-    public const byte Format = 5;
-
-    /// <summary>A head, followed by an item for each record. A replica in memory stores a fetched head so.</summary>
-    public const byte FormatWithRecords = 6;
-
     /// <summary>Whether a snapshot that starts with these bytes has its records on disk.</summary>
     public static bool Starts(ReadOnlySpan<byte> content) =>
-        content.StartsWith(SnapshotChanges.Start(Format, hasChanges: false)) || content.StartsWith(SnapshotChanges.Start(Format, hasChanges: true))
-        || content.StartsWith(SharedContent.Start(Format));
+        content.StartsWith(SnapshotChanges.Start(ContentFormat.Head, hasChanges: false))
+        || content.StartsWith(SnapshotChanges.Start(ContentFormat.Head, hasChanges: true))
+        || content.StartsWith(SharedContent.Start(ContentFormat.Head));
 
     /// <summary>The part of the last section that is taken at the snapshot's slot.</summary>
     public static ReadOnlyMemory<byte> Summarize(RecordTable table, bool isUsed) => Payloads.Encode(writer =>
@@ -37,7 +33,7 @@ internal static class SnapshotHead
         content.EndItem();
     }
 
-    /// <summary>Adds a record to content of <see cref="FormatWithRecords"/>.</summary>
+    /// <summary>Adds a record to content of <see cref="ContentFormat.HeadWithRecords"/>.</summary>
     public static void Append(ContentWriter content, PackedRecord record)
     {
         content.Item.Bytes(record.Key.Span);

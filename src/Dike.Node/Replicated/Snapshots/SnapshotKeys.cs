@@ -55,7 +55,7 @@ internal sealed class SnapshotKeys(StateTable states, Slot slot, uint layout, St
         }
         else if (TryCapture(key, out KeyRecord record, out StateImage? image))
         {
-            _aside.Put(packed, PackedStates.WriteSlot(stackalloc byte[PackedStates.MaxSlotBytes], record.Changed), record.Bytes.Span);
+            _aside.Put(packed, RecordSlot.Write(stackalloc byte[RecordSlot.MaxBytes], record.Changed), record.Bytes.Span);
             if (image is not null)
             {
                 _images.Add(key, image);
@@ -87,7 +87,7 @@ internal sealed class SnapshotKeys(StateTable states, Slot slot, uint layout, St
 
             Invariant.Require(hasNext, $"{_unwritten} keys of slot {slot} have gone without being written");
             MoveTo(key);
-            ReadOnlySpan<byte> state = value[PackedStates.ReadSlot(value, out long changed)..];
+            ReadOnlySpan<byte> state = value[RecordSlot.Read(value, out long changed)..];
             if (changed != 0 && !state.IsEmpty && state.Length <= states.LargeBytes)
             {
                 Write(state, changed);
@@ -121,7 +121,7 @@ internal sealed class SnapshotKeys(StateTable states, Slot slot, uint layout, St
         PackedRecord record = _aside.First!.Value;
         MoveTo(record.Key.Span);
         ReadOnlySpan<byte> value = record.Value.Span;
-        if (!value.IsEmpty && PackedStates.ReadSlot(value, out _) == value.Length && PackedStates.Decode(_last.Bytes) is var key
+        if (!value.IsEmpty && RecordSlot.Read(value, out _) == value.Length && PackedStates.Decode(_last.Bytes) is var key
             && _images.Remove(key, out StateImage? image))
         {
             _imageBytes -= image.HeldBytes;
@@ -129,7 +129,7 @@ internal sealed class SnapshotKeys(StateTable states, Slot slot, uint layout, St
         }
         else if (!value.IsEmpty)
         {
-            Write(value[PackedStates.ReadSlot(value, out long changed)..], changed);
+            Write(value[RecordSlot.Read(value, out long changed)..], changed);
         }
 
         _aside.Remove(_last.Bytes);

@@ -12,8 +12,6 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal static class SnapshotLoader
 {
-    private const int MaxMembersBytes = 64 << 10;
-
     /// <param name="content">The snapshot.</param>
     /// <param name="group">Its group.</param>
     /// <param name="type">The group's machine.</param>
@@ -62,7 +60,7 @@ internal static class SnapshotLoader
     {
         var reader = new ContentReader(content);
         reader.Begin();
-        return Header.Read(reader.Single(SnapshotSection.Header)).Machine;
+        return ContentHeader.Read(reader.Single(SnapshotSection.Header)).Machine;
     }
 
     /// <summary>Whether its group had no command yet: the first one makes a version active.</summary>
@@ -72,7 +70,7 @@ internal static class SnapshotLoader
         var reader = new ContentReader(content);
         byte format = reader.Begin();
         reader.Single(SnapshotSection.Header);
-        return ReadVersion(reader.Single(SnapshotSection.Version), format).Version == 0;
+        return ContentStart.ReadVersion(reader.Single(SnapshotSection.Version), format).Version == 0;
     }
 
     /// <summary>The revision of a snapshot, if it has one. Only its beginning is read.</summary>
@@ -94,7 +92,7 @@ internal static class SnapshotLoader
         ContentReader reader = source.Reader;
         try
         {
-            foreach (RecordKind kind in RecordTable.Kinds)
+            foreach (RecordKind kind in RecordKinds.All)
             {
                 kind.Load(tables, hash, reader, slot);
             }
@@ -112,7 +110,7 @@ internal static class SnapshotLoader
             if (tables.Revision.IsConverted)
             {
                 StateMigration.RequireHistory(tables.Revision.Current!.Schema, tables.Type);
-                CallMigration.RequireKinds(tables);
+                TableMigration.RequireKinds(tables);
                 CallMigration.From(tables.Revision.Current!.Schema, tables.Type)?.Migrate(tables);
             }
         }
@@ -152,14 +150,14 @@ internal static class SnapshotLoader
         (ContentReader reader, SnapshotInfo info, byte format, _, LayerLease? records) = source;
         MachineType type = tables.Type;
         ReadOnlySpan<byte> header = reader.Single(SnapshotSection.Header);
-        Slot slot = reader.HasChanges ? new Slot(Math.Clamp(Header.Read(header).Slot, 0, info.Slot.Value)) : info.Slot;
+        Slot slot = reader.HasChanges ? new Slot(Math.Clamp(ContentHeader.Read(header).Slot, 0, info.Slot.Value)) : info.Slot;
         (LogConfiguration configuration, long logTime, long bytesSinceDue) = ReadHeader(header, info with { Slot = slot }, group, type);
-        (int version, int level) = ReadVersion(reader.Single(SnapshotSection.Version), format);
-        UInt128 chain = ReadChain(reader.Single(SnapshotSection.Chain));
+        (int version, int level) = ContentStart.ReadVersion(reader.Single(SnapshotSection.Version), format);
+        UInt128 chain = ContentStart.ReadChain(reader.Single(SnapshotSection.Chain));
         Slot[] skipped = ReadSkipped(reader, slot);
         var hash = new StateHash(level);
         hash.Append(logTime);
-        using LayerLease? saved = format != SnapshotHead.Format || reader.RecordsAt is not null ? null
+        using LayerLease? saved = format != ContentFormat.Head || reader.RecordsAt is not null ? null
             : records?.Share() ?? type.Disk?.Of(tables.LogGroup).Open(info.Slot, info.ContentHash, tables.Ring?.Group ?? 0)
                 ?? throw new InvalidFrameException($"its records are missing from the folder '{RecordStoreSetup.FolderName}'");
         tables.RaiseLevel(level, saved, info.Slot);
@@ -177,7 +175,7 @@ internal static class SnapshotLoader
     {
         if (first.Tables.Revision.Refusal is not null)
         {
-            return first with { Slot = info.Slot, Hash = null, Format = SnapshotChanges.Format };
+            return first with { Slot = info.Slot, Hash = null, Format = ContentFormat.WithChanges };
         }
 
         RestoredState state = SnapshotChanges.Apply(first, group, ofHead.Concat(SnapshotChanges.Read(reader)));
@@ -189,7 +187,7 @@ internal static class SnapshotLoader
 
     private static (LogConfiguration Configuration, long LogTime, long BytesSinceDue) ReadHeader(ReadOnlySpan<byte> item, SnapshotInfo info, int group, MachineType type)
     {
-        (int itsGroup, long slot, ConfigurationId configuration, byte[] list, string machine, long logTime, long bytesSinceDue) = Header.Read(item);
+        (int itsGroup, long slot, ConfigurationId configuration, byte[] list, string machine, long logTime, long bytesSinceDue) = ContentHeader.Read(item);
         string? fault = MemberFormat.TryRead(list, out ImmutableArray<Member> members);
         fault ??= itsGroup != group ? $"it is of group {itsGroup}, expected {group}"
             : machine != type.Contract.Name ? $"it is of machine {machine}, expected {type.Contract.Name}"
@@ -198,23 +196,6 @@ internal static class SnapshotLoader
             : logTime < 0 || bytesSinceDue < 0 ? $"log time {logTime}, {bytesSinceDue} bytes since a snapshot was due"
             : null;
         return fault is null ? (new LogConfiguration(configuration, members), logTime, bytesSinceDue) : throw new InvalidFrameException(fault);
-    }
-
-    internal static (int Version, int Level) ReadVersion(ReadOnlySpan<byte> item, byte format)
-    {
-        var reader = new WireReader(item);
-        int version = reader.Int32();
-        int level = format == SnapshotWriter.FormatWithoutLevel ? 0 : RecordTable.RequireKnown(reader.Int32());
-        reader.End();
-        return version >= 0 ? (version, level) : throw new InvalidFrameException($"version {version}");
-    }
-
-    internal static UInt128 ReadChain(ReadOnlySpan<byte> item)
-    {
-        var reader = new WireReader(item);
-        var chain = new UInt128(reader.UInt64(), reader.UInt64());
-        reader.End();
-        return chain;
     }
 
     private static Slot[] ReadSkipped(ContentReader content, Slot applied)
@@ -240,16 +221,4 @@ internal static class SnapshotLoader
     /// <param name="Appended">Reads the records of a head that has them in its file.</param>
     /// <param name="Records">The records of a head, if they are not saved yet.</param>
     private sealed record Source(ContentReader Reader, SnapshotInfo Info, byte Format, ContentReader Appended, LayerLease? Records);
-
-    internal readonly record struct Header(
-        int Group, long Slot, ConfigurationId Configuration, byte[] Members, string Machine, long LogTime, long BytesSinceDue)
-    {
-        public static Header Read(ReadOnlySpan<byte> item)
-        {
-            var reader = new WireReader(item);
-            var header = new Header(reader.Int32(), reader.Int64(), new ConfigurationId(reader.UInt32()), reader.Bytes(MaxMembersBytes), reader.String(item.Length), reader.Int64(), reader.Int64());
-            reader.End();
-            return header;
-        }
-    }
 }

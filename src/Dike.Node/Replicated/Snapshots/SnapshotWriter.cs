@@ -1,5 +1,4 @@
 using Dike.Paxos;
-using Dike.Wire;
 
 namespace Dike.Node.Replicated;
 
@@ -9,14 +8,6 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal sealed class SnapshotWriter
 {
-    /// <summary>The format of a group whose log has no level.</summary>
-    public const byte FormatWithoutLevel = 3;
-
-    public const byte Format = 4;
-
-    /// <summary>The first bytes of every content. The version of the format follows.</summary>
-    public static ReadOnlySpan<byte> Magic => "DIKESNA"u8;
-
     private readonly Slot _slot;
     private readonly LogConfiguration _configuration;
     private readonly BlockCutter _cutter;
@@ -34,18 +25,22 @@ internal sealed class SnapshotWriter
         bool isShared = applier.Type is SharedLogType;
         _tables =
         [
-            new TableWriter(applier, new ContentStart(applier, group, machine, bytesSinceDue), _cutter),
-            .. (isShared ? applier.Rings.Hosted : []).Select(ring =>
-                new TableWriter(ring, new ContentStart(ring, ring.Ring!.Group, ring.Ring.Machine, bytesSinceDue), _cutter)),
+            new TableWriter(applier, StartOf(applier, group, machine), _cutter),
+            .. (isShared ? applier.Rings.Hosted : [])
+                .Select(ring => new TableWriter(ring, StartOf(ring, ring.Ring!.Group, ring.Ring.Machine), _cutter)),
         ];
         Frozen = FrozenLog.Of(_tables.Select(table => (isShared ? table.Ring?.Group ?? 0 : 0, table.Frozen)));
         if (isShared)
         {
-            _cutter.Append(SharedContent.Start(Frozen is null ? Format : SnapshotHead.Format));
-            SharedContent.WriteRings(new ContentWriter(_cutter), applier.Tables.Rings);
+            _cutter.Append(SharedContent.Start(Frozen is null ? ContentFormat.Whole : ContentFormat.Head));
+            SavedRing[] rings = [.. applier.Tables.Rings.Select(table => new SavedRing(table.Ring!, HasHead: table.Disk is not null))];
+            SharedContent.WriteRings(new ContentWriter(_cutter), rings);
         }
 
         _tables[0].WriteRecords(budget: blockBytes);
+
+        ContentStart StartOf(AppliedRing ring, int itsGroup, string itsMachine) =>
+            new(ring.Log, ring.Version.Number, ring.Tables.Level, itsGroup, itsMachine, bytesSinceDue);
     }
 
     /// <summary>The records on disk, if it writes a head. Its owner releases them.</summary>
@@ -86,19 +81,6 @@ internal sealed class SnapshotWriter
 
     /// <summary>The machine with one state for its partition that has the largest export, and the bytes of that.</summary>
     public (string Machine, int Bytes) LargestPiece => _tables.Select(static table => table.Piece).MaxBy(static piece => piece.Bytes);
-
-    /// <summary>The item of <see cref="SnapshotSection.Header"/>.</summary>
-    public static void WriteHeader(
-        WireWriter writer, int group, Slot slot, LogConfiguration configuration, string machine, long logTime, long bytesSinceDue)
-    {
-        writer.Int32(group);
-        writer.Int64(slot.Value);
-        writer.UInt32(configuration.Id.Value);
-        writer.Bytes(MemberFormat.ToBytes(configuration.Members));
-        writer.String(machine);
-        writer.Int64(logTime);
-        writer.Int64(bytesSinceDue);
-    }
 
     /// <summary>Writes records until it has done so many bytes of work, or none is left; one at least.</summary>
     public void Continue(int budget)

@@ -34,8 +34,8 @@ internal sealed class TableWriter
         _start = start;
         _cutter = cutter;
         _content = new ContentWriter(cutter);
-        _format = applier.Tables.Level == 0 ? SnapshotWriter.FormatWithoutLevel : _states.Dirty is null ? SnapshotWriter.Format : SnapshotHead.Format;
-        _hash = StateHash.Save(applier, _content, out _records);
+        _format = applier.Tables.Level == 0 ? ContentFormat.WithoutLevel : _states.Dirty is null ? ContentFormat.Whole : ContentFormat.Head;
+        _hash = RecordKinds.Save(applier.Tables, applier.LogTime, _content, out _records);
         Ring = applier.Ring;
 
         // Only some builds know the layout of a dormant ring.
@@ -85,7 +85,7 @@ internal sealed class TableWriter
         long until = _content.Work + budget;
         if (_start is not null)
         {
-            _cutter.Append([.. SnapshotWriter.Magic, _format]);
+            _cutter.Append([.. ContentFormat.Magic, _format]);
             _start.Write(_content);
             _start = null;
         }

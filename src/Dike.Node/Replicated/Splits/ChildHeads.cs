@@ -9,7 +9,7 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal sealed class ChildHeads(SplitPlan plan)
 {
-    private SnapshotLoader.Header _header;
+    private ContentHeader _header;
     private Lineage? _lineage;
     private byte[]? _restore;
     private byte[]? _outbox;
@@ -21,7 +21,7 @@ internal sealed class ChildHeads(SplitPlan plan)
     /// <summary>The slot that the children have reached.</summary>
     public Slot Slot => new(Seal?.Slot ?? _header.Slot);
 
-    /// <inheritdoc cref="SealRules.MayHaveLostEvents(AppliedRing)"/>
+    /// <inheritdoc cref="SealRules.MayHaveLostEvents"/>
     public bool MayHaveLostEvents => Seal?.MayHaveLostEvents ?? SealRules.MayHaveLostEvents(_header.Configuration, _lineage);
 
     public static bool Rewrites(SnapshotSection section) =>
@@ -36,7 +36,7 @@ internal sealed class ChildHeads(SplitPlan plan)
         switch (section)
         {
             case SnapshotSection.Header:
-                _header = SnapshotLoader.Header.Read(item);
+                _header = ContentHeader.Read(item);
                 break;
             case SnapshotSection.Seal when Seal.Read(ref reader) is { } seal && seal.Split == plan.Split:
                 Seal = seal.IsSpoiled ? throw new InvalidFrameException("a deploy or a skipped slot has changed it since it was sealed") : seal;
@@ -59,7 +59,7 @@ internal sealed class ChildHeads(SplitPlan plan)
     /// <summary>A child's one item of a section that it <see cref="Rewrites"/>. Empty if the child has none.</summary>
     public ReadOnlyMemory<byte> ItemOf(SnapshotSection section, int child) => section switch
     {
-        SnapshotSection.Header => Payloads.Encode(item => SnapshotWriter.WriteHeader(
+        SnapshotSection.Header => Payloads.Encode(item => ContentHeader.Write(
             item, plan.FirstChild + child, Slot, plan.Founding, _header.Machine, Seal?.LogTime ?? _header.LogTime, bytesSinceDue: 0)),
 
         // The parent's chain has gone on since the seal, and no replica of the child compares an earlier slot.

@@ -12,7 +12,7 @@ internal sealed class SnapshotSplit
     private static readonly SnapshotSection[] Sections =
     [
         SnapshotSection.Header, SnapshotSection.Version, SnapshotSection.Chain, SnapshotSection.Skipped,
-        .. RecordTable.Kinds.Select(kind => kind.Section),
+        .. RecordKinds.All.Select(kind => kind.Section),
     ];
 
     private readonly SnapshotContent _parent;
@@ -31,13 +31,13 @@ internal sealed class SnapshotSplit
         Heads = new ChildHeads(plan);
         var reader = new ContentReader(parent);
         byte format = BeginParent(reader);
-        IsHead = format == SnapshotHead.Format;
+        IsHead = format == ContentFormat.Head;
         foreach (SnapshotSection section in Sections.Where(reader.IsNext))
         {
             Survey(reader, section);
         }
 
-        if ((reader.SharedKind ?? format) == SnapshotHead.FormatWithRecords || reader.HasChanges || !reader.IsIntact())
+        if ((reader.SharedKind ?? format) == ContentFormat.HeadWithRecords || reader.HasChanges || !reader.IsIntact())
         {
             throw new InvalidFrameException("its snapshot is damaged, or is not one that this replica took");
         }

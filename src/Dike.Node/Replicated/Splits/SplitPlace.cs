@@ -1,3 +1,4 @@
+using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
@@ -15,12 +16,11 @@ internal readonly record struct SplitPlace(int First, int Children, int Partitio
     private const int MarkBytes = 64;
 
     /// <summary>An estimate of the memory that the records take which go to <see cref="All"/> children. Not replicated.</summary>
-    public static long SharedBytes(AppliedRing parent)
+    public static long SharedBytes(RecordTable table, ConfigurationId configuration)
     {
-        RecordTable table = parent.Tables;
         IdempotencyTable results = table.Sessions.Idempotency;
         EventQueue events = table.Events.Retained;
-        long places = SealRules.MayHaveLostEvents(parent) ? events.Count : events.Places;
+        long places = SealRules.MayHaveLostEvents(configuration, table.Lineage) ? events.Count : events.Places;
         long marks = table.Outbox.Head.Marks.Count + table.Transactions.Tombstones.Count;
         long ofCalls = table.Sessions.Bytes + (table.Disk is null ? results.Bytes : results.LocalBytes) + table.Layouts.Bytes;
         long ofErasures = table.ErasedKeys.MemoryBytes + table.Erasures.MemoryBytes;

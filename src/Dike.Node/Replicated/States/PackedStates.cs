@@ -7,8 +7,6 @@ namespace Dike.Node.Replicated;
 /// <summary>The keys of a group in ordinal order, each with its last changed slot and its last export in this build's layout.</summary>
 internal sealed class PackedStates
 {
-    public const int MaxSlotBytes = 9;
-
     private readonly PackedKey _key = new();
     private IOrderedMap _map = new PackedMap();
 
@@ -31,38 +29,9 @@ internal sealed class PackedStates
     /// <inheritdoc cref="IOrderedMap.RecordBytes"/>
     public long RecordBytes => _map.RecordBytes;
 
-    /// <returns>Where the state starts.</returns>
-    public static int ReadSlot(ReadOnlySpan<byte> value, out long changed)
-    {
-        changed = 0;
-        for (int index = 0; index < Math.Min(value.Length, MaxSlotBytes); index++)
-        {
-            changed |= (value[index] & 0x7FL) << (7 * index);
-            if (value[index] < 0x80)
-            {
-                return index + 1;
-            }
-        }
-
-        throw new InvalidFrameException("a key's record has no slot");
-    }
-
-    /// <returns>The part of <paramref name="slot"/> that was written.</returns>
-    public static ReadOnlySpan<byte> WriteSlot(Span<byte> slot, long changed)
-    {
-        int length = 0;
-        for (; changed >= 0x80; changed >>= 7)
-        {
-            slot[length++] = (byte)((changed & 0x7F) | 0x80);
-        }
-
-        slot[length++] = (byte)changed;
-        return slot[..length];
-    }
-
     /// <summary>Decodes a record of <see cref="RecordSpace.States"/>.</summary>
     public static KeyRecord Unpack(PackedRecord record, uint layout) =>
-        new(Decode(record.Key.Span[1..]), record.Value[ReadSlot(record.Value.Span, out long changed)..], layout, changed);
+        new(Decode(record.Key.Span[1..]), record.Value[RecordSlot.Read(record.Value.Span, out long changed)..], layout, changed);
 
     /// <summary>Keeps all keys on disk from now on.</summary>
     public void MoveTo(DiskRecords disk)
@@ -81,7 +50,7 @@ internal sealed class PackedStates
     {
         bool isFound = _map.TryGet(Encode(key), out state);
         changed = 0;
-        state = isFound ? state[ReadSlot(state.Span, out changed)..] : default;
+        state = isFound ? state[RecordSlot.Read(state.Span, out changed)..] : default;
         return isFound;
     }
 
@@ -91,7 +60,7 @@ internal sealed class PackedStates
     /// <summary>Writes a key's record, to <paramref name="frozen"/> if a snapshot still needs it; see <see cref="DirtyKeys"/>.</summary>
     public void Put(string key, ReadOnlySpan<byte> state, long changed, IOrderedMap? frozen = null)
     {
-        ReadOnlySpan<byte> slot = WriteSlot(stackalloc byte[MaxSlotBytes], changed);
+        ReadOnlySpan<byte> slot = RecordSlot.Write(stackalloc byte[RecordSlot.MaxBytes], changed);
         try
         {
             Indexes?.Update(key, state, frozen);
@@ -134,7 +103,7 @@ internal sealed class PackedStates
         }
 
         Span<byte> value = pages.Edit(packed);
-        foreach (ref byte part in value[..ReadSlot(value, out _)])
+        foreach (ref byte part in value[..RecordSlot.Read(value, out _)])
         {
             part &= 0x80;
         }
@@ -144,7 +113,7 @@ internal sealed class PackedStates
     public ReadOnlyMemory<byte> ViewOf(string key)
     {
         ReadOnlyMemory<byte> value = Pages!.ViewOf(Encode(key));
-        return value[ReadSlot(value.Span, out _)..];
+        return value[RecordSlot.Read(value.Span, out _)..];
     }
 
     /// <summary>Makes a complete record that of its key.</summary>
@@ -180,7 +149,7 @@ internal sealed class PackedStates
 
     /// <summary>The same with their states. The state and slot of a live machine may be outdated or empty.</summary>
     public IEnumerable<KeyRecord> RecordsFrom(string first) => _map.Scan(Encode(first).ToArray())
-        .Select(record => new KeyRecord(Decode(record.Key.Span), record.Value[ReadSlot(record.Value.Span, out long changed)..], 0, changed));
+        .Select(record => new KeyRecord(Decode(record.Key.Span), record.Value[RecordSlot.Read(record.Value.Span, out long changed)..], 0, changed));
 
     public static string Decode(ReadOnlySpan<byte> key) => Encoding.UTF8.GetString(PackedKey.Utf8Of(key));
 

@@ -15,12 +15,9 @@ internal sealed record PlanSchedule(TimerId Schedule, long Next) : SystemCommand
         ? new(new TimerId(reader.Int64(), new Slot(reader.Int64()), reader.Int32()), reader.Int64())
         : null;
 
-    public override StoredResult Execute(in LogEntry entry, in SystemContext context) =>
-        throw new GroupHaltedException(context.At.Slot, "a call plans a schedule. Start this node with the build that the other members run.");
-
-    public override bool Apply(in SystemContext context)
+    /// <returns>False if no schedule waits for it.</returns>
+    public bool Apply(TimerTable table, long logTime)
     {
-        TimerTable table = context.AppliedRing.Timers;
         if (table.Find(Schedule) is not { PlansAfter: > 0 } schedule)
         {
             return false;
@@ -29,7 +26,7 @@ internal sealed record PlanSchedule(TimerId Schedule, long Next) : SystemCommand
         table.Take(Schedule, Schedule.Due);
         table.Add(Next > schedule.PlansAfter
             ? schedule with { Id = Schedule with { Due = Next }, PlansAfter = 0 }
-            : schedule with { Id = Schedule with { Due = context.At.LogTime + RetryTicks } });
+            : schedule with { Id = Schedule with { Due = logTime + RetryTicks } });
         return true;
     }
 

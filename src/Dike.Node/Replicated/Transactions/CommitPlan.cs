@@ -29,7 +29,7 @@ internal abstract record CommitPlan(SystemCommandKind Kind)
         int end = reader.Remaining - length;
         CommitPlan plan = kind switch
         {
-            SystemCommandKind.Voted => new GatheredVotes(TransactionId.Read(ref reader), TransactionCodec.ReadResult(ref reader)),
+            SystemCommandKind.Voted => new GatheredVotes(TransactionId.Read(ref reader), ResultCodec.ReadAnswer(ref reader)),
             SystemCommandKind.Delegated => new Delegation(reader.Int32(), reader.Int32()),
             _ => SingleEntry.Plan,
         };
@@ -60,7 +60,7 @@ internal sealed record GatheredVotes(TransactionId Attempt, StoredResult Result)
     public override void Write(WireWriter writer)
     {
         Attempt.Write(writer);
-        TransactionCodec.Write(writer, Result);
+        ResultCodec.WriteAnswer(writer, Result);
     }
 }
 

@@ -9,11 +9,11 @@ namespace Dike.Node.Replicated;
 /// <param name="Item">The sequence of its message or timer, or 0. That item stays in the inbox, so a backup or an abort keeps it.</param>
 internal sealed record LocalCommit(StoredResult Result, long Item = 0)
 {
-    public static LocalCommit Read(ref WireReader reader) => new(SessionCodec.ReadResult(ref reader), reader.Int64());
+    public static LocalCommit Read(ref WireReader reader) => new(ResultCodec.Read(ref reader), reader.Int64());
 
     public void Write(WireWriter writer)
     {
-        SessionCodec.WriteResult(writer, Result, hasMessages: false);
+        ResultCodec.Write(writer, Result, hasMessages: false);
         writer.Int64(Item);
     }
 }

@@ -55,16 +55,16 @@ internal static class TransactionCodec
     /// <summary>How much of an item is hashed. Drafts are hashed once they commit; see <see cref="OutboxCodec.Write"/>.</summary>
     public static int HashedLength(ReadOnlySpan<byte> item) => item is [(byte)ItemKind.Drafts, ..] ? 1 : item.Length;
 
-    /// <summary>Adds what an item says to a table.</summary>
+    /// <summary>Adds what an item says to a table. <c>migrate</c> takes the key and the bytes of each prepared state.</summary>
     /// <exception cref="InvalidFrameException">The bytes are no item, or contradict those before them.</exception>
-    public static void Read(ReadOnlySpan<byte> item, TransactionTable table, MachineType type, ActiveRevision? revision = null)
+    public static void Read(ReadOnlySpan<byte> item, TransactionTable table, MachineType type, Func<string, byte[], byte[]>? migrate = null)
     {
         var reader = new WireReader(item);
         byte kind = reader.Byte();
         switch ((ItemKind)kind)
         {
             case ItemKind.Prepared or ItemKind.PreparedWithValues:
-                PreparedTransaction transaction = ReadPrepared(ref reader, type, revision);
+                PreparedTransaction transaction = ReadPrepared(ref reader, type, migrate);
                 if ((ItemKind)kind == ItemKind.PreparedWithValues && transaction.Effects is { } effects)
                 {
                     transaction = transaction with { Effects = effects with { Values = reader.Bytes(TransactionValues.MostBytes) } };
@@ -90,7 +90,13 @@ internal static class TransactionCodec
                 ReadLocal(ref reader, table);
                 break;
             case ItemKind.Waiter:
-                var waiter = new Waiter(new Slot(reader.Int64()), reader.Int64(), ReadCommandId(ref reader), reader.String(KeyRing.MaxKeyBytes), reader.UInt32(), reader.Bytes(int.MaxValue));
+                var waiter = new Waiter(
+                    new Slot(reader.Int64()),
+                    reader.Int64(),
+                    ResultCodec.ReadCommandId(ref reader),
+                    reader.String(KeyRing.MaxKeyBytes),
+                    reader.UInt32(),
+                    reader.Bytes(int.MaxValue));
                 if (table.FindWaiter(waiter.Slot) is not null || !table.TryAdd(waiter))
                 {
                     throw new InvalidFrameException($"the command that waits since slot {waiter.Slot} is there twice, or one too many");
@@ -108,35 +114,6 @@ internal static class TransactionCodec
         }
 
         reader.End();
-    }
-
-    public static void Write(WireWriter writer, CommandId id)
-    {
-        writer.Int64(id.SessionStart);
-        writer.UInt64(id.SessionNonce);
-        writer.UInt64(id.Sequence);
-    }
-
-    public static CommandId ReadCommandId(ref WireReader reader) => new(reader.Int64(), reader.UInt64(), reader.UInt64());
-
-    /// <summary>A result that can be told to a caller as it is.</summary>
-    public static void Write(WireWriter writer, StoredResult result)
-    {
-        SessionCodec.WriteLayouts(writer, result);
-        writer.Byte((byte)result.Status);
-        writer.Int64(result.Slot);
-        writer.String(result.Code);
-        writer.String(result.Message);
-        writer.Bytes(result.Value.Span);
-    }
-
-    /// <exception cref="InvalidFrameException">The bytes are no such result.</exception>
-    public static StoredResult ReadResult(ref WireReader reader)
-    {
-        (ulong Print, ulong Value) layouts = SessionCodec.ReadLayouts(ref reader);
-        var result = new StoredResult((CallStatus)reader.Byte(), reader.Int64(), reader.String(int.MaxValue), reader.String(int.MaxValue), reader.Bytes(int.MaxValue), false);
-        (result.PrintLayout, result.ValueLayout) = layouts;
-        return result.Status == CallStatus.Done || StoredResult.IsRefusal(result.Status) ? result : throw new InvalidFrameException($"no command ends with the status {(byte)result.Status}");
     }
 
     private static IEnumerable<ReadOnlyMemory<byte>> PreparedItems(
@@ -260,7 +237,7 @@ internal static class TransactionCodec
     {
         writer.Int64(waiter.Slot.Value);
         writer.Int64(waiter.Since);
-        Write(writer, waiter.CommandId);
+        ResultCodec.WriteCommandId(writer, waiter.CommandId);
         writer.String(waiter.Key);
         writer.UInt32(waiter.Method);
         writer.Bytes(waiter.Arguments.Span);
@@ -270,7 +247,7 @@ internal static class TransactionCodec
     {
         transaction.Id.Write(writer);
         writer.Int64(transaction.Slot.Value);
-        Write(writer, transaction.CommandId);
+        ResultCodec.WriteCommandId(writer, transaction.CommandId);
         transaction.Address.Write(writer);
         TransactionPart.WriteAll(writer, transaction.Others);
         writer.Bool(transaction.Effects is not null);
@@ -301,22 +278,22 @@ internal static class TransactionCodec
 
     private static bool HasValues(PreparedTransaction transaction) => transaction.Effects is { Values.IsEmpty: false };
 
-    private static PreparedTransaction ReadPrepared(ref WireReader reader, MachineType type, ActiveRevision? revision) => new(
+    private static PreparedTransaction ReadPrepared(ref WireReader reader, MachineType type, Func<string, byte[], byte[]>? migrate) => new(
         TransactionId.Read(ref reader),
         new Slot(reader.Int64()),
-        ReadCommandId(ref reader),
+        ResultCodec.ReadCommandId(ref reader),
         GroupAddress.Read(ref reader),
         TransactionPart.ReadAll(ref reader),
-        reader.Bool() ? ReadEffects(ref reader, type, revision) : null);
+        reader.Bool() ? ReadEffects(ref reader, type, migrate) : null);
 
-    private static TransactionEffects ReadEffects(ref WireReader reader, MachineType type, ActiveRevision? revision)
+    private static TransactionEffects ReadEffects(ref WireReader reader, MachineType type, Func<string, byte[], byte[]>? migrate)
     {
         var changes = new KeyChange[reader.Count(2 * sizeof(uint), TransactionStep.MaxCount)];
         List<string> forgotten = [];
         for (int index = 0; index < changes.Length; index++)
         {
             (string key, bool hasState, byte[] state) = (reader.String(KeyRing.MaxKeyBytes), reader.Bool(), reader.Bytes(int.MaxValue));
-            state = hasState && revision is not null ? revision.MigratePrepared(key, state) : state;
+            state = hasState && migrate is not null ? migrate(key, state) : state;
             changes[index] = new KeyChange(key, hasState ? Import(type, key, state) : null, state);
             forgotten.AddRange(reader.Bool() ? [key] : []);
         }

@@ -35,7 +35,7 @@ internal abstract record TransactionMessage(SystemCommandKind Kind) : SystemComm
                 PreparePart.Read((SystemCommandKind)kind, ref reader),
             SystemCommandKind.Finish => new FinishPart(TransactionId.Read(ref reader), TransactionId.Read(ref reader), reader.Bool()),
             SystemCommandKind.Ask => new AskCoordinator(TransactionId.Read(ref reader)),
-            SystemCommandKind.Decide => new DecideTransaction(TransactionId.Read(ref reader), TransactionCodec.ReadResult(ref reader)),
+            SystemCommandKind.Decide => new DecideTransaction(TransactionId.Read(ref reader), ResultCodec.ReadAnswer(ref reader)),
             SystemCommandKind.Forget => new ForgetTransaction(TransactionId.Read(ref reader)),
             SystemCommandKind.Resume => new ResumeWaiter(reader.Int64()),
             SystemCommandKind.Abandon => new AbandonTransaction(TransactionId.Read(ref reader)),
@@ -47,10 +47,6 @@ internal abstract record TransactionMessage(SystemCommandKind Kind) : SystemComm
             ? message
             : throw new InvalidFrameException("a plan does not fit its transaction");
     }
-
-    public override StoredResult Execute(in LogEntry entry, in SystemContext context) => context.AppliedRing.TransactionRunner.Run(this, entry, context);
-
-    public override bool Apply(in SystemContext context) => context.AppliedRing.TransactionRunner.Apply(this, context);
 
     protected override void WritePrefix(WireWriter writer)
     {
@@ -98,7 +94,7 @@ internal sealed record PreparePart(TransactionId Id, TransactionId DecidedBelow,
     public static PreparePart Read(SystemCommandKind kind, ref WireReader reader) => new(
         TransactionId.Read(ref reader),
         TransactionId.Read(ref reader),
-        TransactionCodec.ReadCommandId(ref reader),
+        ResultCodec.ReadCommandId(ref reader),
         GroupAddress.Read(ref reader),
         TransactionStep.ReadAll(ref reader))
     {
@@ -110,7 +106,7 @@ internal sealed record PreparePart(TransactionId Id, TransactionId DecidedBelow,
     {
         Id.Write(writer);
         DecidedBelow.Write(writer);
-        TransactionCodec.Write(writer, CommandId);
+        ResultCodec.WriteCommandId(writer, CommandId);
         Coordinator.Write(writer);
         TransactionStep.WriteAll(writer, Steps);
         if (Kind == SystemCommandKind.CommitWithValues)
@@ -147,7 +143,7 @@ internal sealed record DecideTransaction(TransactionId Id, StoredResult Result) 
     protected override void Write(WireWriter writer)
     {
         Id.Write(writer);
-        TransactionCodec.Write(writer, Result);
+        ResultCodec.WriteAnswer(writer, Result);
     }
 }
 

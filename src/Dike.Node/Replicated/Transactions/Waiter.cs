@@ -16,8 +16,10 @@ internal sealed record Waiter(Slot Slot, long Since, CommandId CommandId, string
 {
     /// <summary>Null for a plain command.</summary>
     public TransactionMessage? Message { get; } = Method == TransactionPart.Tag
-        ? SystemCommand.Decode(Arguments.Span) as TransactionMessage ?? throw new InvalidFrameException("a waiting command is no transaction")
+        ? Payloads.Decode(Arguments, ReadMessage)
         : null;
+
+    public override bool HasCaller => true;
 
     /// <summary>The attempt that other groups hold their locks for while it waits, or null.</summary>
     public TransactionId? Attempt => Message is BeginTransaction { Plan: GatheredVotes votes } ? votes.Attempt : null;
@@ -29,4 +31,7 @@ internal sealed record Waiter(Slot Slot, long Since, CommandId CommandId, string
     public bool IsOverdue(long logTime) => Message is BeginTransaction && logTime - Since > TransactionTable.LongestWait.Ticks;
 
     protected override CommandId IdAt(GroupId group, Slot slot, ulong timerSalt) => CommandId;
+
+    private static TransactionMessage ReadMessage(ref WireReader reader) =>
+        TransactionMessage.TryRead(ref reader) ?? throw new InvalidFrameException("a waiting command is no transaction");
 }

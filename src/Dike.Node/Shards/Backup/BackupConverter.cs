@@ -121,7 +121,7 @@ internal sealed class BackupConverter(StateMachineCollection machines, FeatureGa
                 Add(partition, new(kind, key, Payloads.Encode((stored with { Data = data }).Write)));
             }
         }
-        else if (RecordTable.Kinds.FirstOrDefault(one => one.Restores(kind))
+        else if (RecordKinds.All.FirstOrDefault(one => one.Restores(kind))
             ?.Restore(partition.Table, key, ref reader, item.Span, Slot.First) != true)
         {
             throw new InvalidFrameException($"An item has the unknown kind {(byte)kind}.");
@@ -143,7 +143,7 @@ internal sealed class BackupConverter(StateMachineCollection machines, FeatureGa
         foreach (Partition partition in _partitions.Values)
         {
             partition.Calls?.Migrate(partition.Table);
-            foreach (BackupItem item in RecordTable.Kinds.SelectMany(kind => kind.Capture(partition.Table, out _)))
+            foreach (BackupItem item in RecordKinds.All.SelectMany(kind => kind.Capture(partition.Table, out _)))
             {
                 Add(partition, item);
             }

@@ -230,7 +230,7 @@ internal sealed class BackupServer(ShardSetup setup, GroupTable groups, SpaceWat
 
     private CallResult Status(BackupRequest request, AppliedRing applier)
     {
-        RestoreStatus status = applier.Tables.Restore.StatusOf(applier) with
+        RestoreStatus status = RestoreRules.StatusOf(applier.Tables) with
         {
             IsPaused = applier.Outbox.Head.IsPaused,
             HasEffects = ActsOutside(applier.Contract.Name),

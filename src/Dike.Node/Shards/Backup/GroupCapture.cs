@@ -35,7 +35,7 @@ internal sealed class GroupCapture
         bool keepsTags = applier.Tables.Level >= FeatureLevels.ErasedKeys;
         (IEnumerable<BackupItem> Items, int Count, bool HasTags)[] kinds =
         [
-            .. RecordTable.Kinds.Where(kind => parts.HasFlag(PartOf(kind)) && (keepsTags || kind is not (ErasureRecords or ErasedKeyRecords)))
+            .. RecordKinds.All.Where(kind => parts.HasFlag(PartOf(kind)) && (keepsTags || kind is not (ErasureRecords or ErasedKeyRecords)))
                 .Select(kind => (kind.Capture(applier.Tables, out int count), count, HasTags(kind))),
         ];
         bool hasStates = parts.HasFlag(RingParts.States);

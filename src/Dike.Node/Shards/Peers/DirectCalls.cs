@@ -39,7 +39,7 @@ internal sealed class DirectCalls(ShardSetup setup, NodeControl control) : IAnsw
     public void Send(GroupId from, TransactionCall said)
     {
         int group = GroupOf(said.To.Ring, said.Claim?.IdempotencyKey ?? said.To.Key);
-        CommandId id = said.Claim is null ? Sessionless.IdOf(said.Message) : Sessionless.IdOfClaim(said.Id);
+        CommandId id = said.Claim is null ? SystemCommands.SessionlessIdOf(said.Message) : Sessionless.IdOfClaim(said.Id);
         string? leader = group > 0 ? control.LeaderOf(group) : null;
         var call = new Call(
             ++_correlation, group, said.To.Machine, TransactionPart.Tag, IsQuery: false, Consistency.Linearizable,
@@ -73,7 +73,7 @@ internal sealed class DirectCalls(ShardSetup setup, NodeControl control) : IAnsw
 
         var call = new Call(
             ++_correlation, group, said.To.Machine, TransactionPart.Tag, IsQuery: false, Consistency.Linearizable,
-            Sessionless.IdOf(said.Delivery), AnsweredUpTo: 0, Attempt: 1, TransactionJob.PatienceMs, said.To.Key, said.Encode());
+            SystemCommands.SessionlessIdOf(said.Delivery), AnsweredUpTo: 0, Attempt: 1, TransactionJob.PatienceMs, said.To.Key, said.Encode());
         _sent.Add(call.Correlation, new Sent(from, said, group, setup.Identity.Name, _nowMs + call.TimeoutMs));
         Inputs.Enqueue(new CallReceived(new CallTicket(this, call.Correlation), call));
     }

@@ -109,7 +109,7 @@ internal readonly struct GroupSummary(RingCore core)
     public long ErasedKeyBytes { get; } = core.AppliedRing.Tables.ErasedKeys.MemoryBytes;
 
     /// <inheritdoc cref="SplitPlace.SharedBytes"/>
-    public long SharedBytes { get; } = SplitPlace.SharedBytes(core.AppliedRing);
+    public long SharedBytes { get; } = SplitPlace.SharedBytes(core.AppliedRing.Tables, core.AppliedRing.Configuration.Id);
 
     public long SnapshotBytes { get; } = core.Log.Replica.Snapshot?.Bytes ?? 0;
 

@@ -40,7 +40,7 @@ internal sealed class RestoreGate(bool waits)
             return false;
         }
 
-        Note(applier.Tables.Restore.StatusOf(applier));
+        Note(RestoreRules.StatusOf(applier.Tables));
 
         // A closed group refuses with its own reason.
         return _isShut && !applier.Tables.Restore.IsClosed;

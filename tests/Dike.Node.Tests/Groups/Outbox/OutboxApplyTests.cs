@@ -346,13 +346,13 @@ public sealed class OutboxApplyTests
 
     private byte[] Reload()
     {
-        UInt128 hash = StateHash.Compute(_applier);
+        UInt128 hash = _applier.ComputeHash();
         var writer = new SnapshotWriter(_applier, 1, "Postbox", 0, 1 << 20);
         writer.Continue(int.MaxValue);
         (SnapshotInfo info, byte[] bytes) = (writer.End(), [.. writer.TakeBlocks().SelectMany(block => block.Bytes.ToArray())]);
         _applier = Make();
         _applier.Restore(SnapshotLoader.Load(RestoreEquivalenceTests.Content(info, bytes), 1, _applier.Type));
-        Assert.Equal(hash, StateHash.Compute(_applier));
+        Assert.Equal(hash, _applier.ComputeHash());
         return bytes;
     }
 }

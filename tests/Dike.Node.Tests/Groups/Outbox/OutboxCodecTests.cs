@@ -140,7 +140,7 @@ public sealed class OutboxCodecTests
     {
         ReadOnlyMemory<byte> delivery = new Delivery(SystemCommandKind.Messages, 1, 7, "", []).Encode();
 
-        Assert.Throws<InvalidFrameException>(() => SystemCommand.Decode(delivery.Span));
+        Assert.Throws<InvalidFrameException>(() => SystemCommands.Decode(delivery.Span));
     }
 
     [Fact]

@@ -40,7 +40,7 @@ public sealed class ColdSnapshotTests
         for (int round = 0; round < 4; round++)
         {
             Change(random, 1_500);
-            UInt128 hash = StateHash.Compute(_applier);
+            UInt128 hash = _applier.ComputeHash();
             string[] keys = [.. States.Keys];
             var writer = new SnapshotWriter(_applier, 1, nameof(Fragile), 0, blockBytes: 4_096);
             Change(random, 200 * round);
@@ -55,7 +55,7 @@ public sealed class ColdSnapshotTests
             restored.Restore(loaded);
 
             Assert.Equal(keys, restored.States.Keys, StringComparer.Ordinal);
-            Assert.Equal((hash, hash), (loaded.Hash, StateHash.Compute(restored)));
+            Assert.Equal((hash, hash), (loaded.Hash, restored.ComputeHash()));
             Assert.Equal((0L, false), (writer.BytesAside, States.IsCaptured));
         }
     }

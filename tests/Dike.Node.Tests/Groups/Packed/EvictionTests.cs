@@ -74,7 +74,7 @@ public sealed class EvictionTests
         var restored = new AppliedRing(AppliedRing.Description, _type, default);
         restored.Restore(loaded);
 
-        Assert.Equal(StateHash.Compute(AppliedRing), StateHash.Compute(restored));
+        Assert.Equal(AppliedRing.ComputeHash(), restored.ComputeHash());
         Assert.Equal(CallStatus.Failed, restored.Query(Call("key", 0, isQuery: true)).Status);
         var batch = BatchCodec.Encode(new BatchHeader(1, 0, 0, long.MaxValue, 0), [LogEntry.Command(Call("key", 1), default)]);
         string error = Assert.Throws<GroupHaltedException>(

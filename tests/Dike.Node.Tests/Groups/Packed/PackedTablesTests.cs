@@ -45,7 +45,7 @@ public sealed class PackedTablesTests
             applier.Timers.Add(new PendingTimer(new TimerId(1, Slot.First, index), $"key{index}", Ledger.Add, new byte[8]));
         }
 
-        UInt128 hash = StateHash.Compute(applier);
+        UInt128 hash = applier.ComputeHash();
         var writer = new SnapshotWriter(applier, 1, "Ledger", 0, blockBytes: 1000);
         for (int turn = 1; !writer.IsDone; turn++)
         {

@@ -66,7 +66,7 @@ public sealed class LargeKeyTests
             open.RemoveAll(one => one.Writer.IsDone);
         }
 
-        Assert.Equal(StateHash.Compute(_whole), StateHash.Compute(_stepped));
+        Assert.Equal(_whole.ComputeHash(), _stepped.ComputeHash());
     }
 
     [SlowTheory]
@@ -76,7 +76,7 @@ public sealed class LargeKeyTests
     {
         Start(keeping, Step);
         Fill("a", 100_000);
-        UInt128 hash = StateHash.Compute(_whole);
+        UInt128 hash = _whole.ComputeHash();
 
         long before = GC.GetAllocatedBytesForCurrentThread();
         SnapshotWriter writer = Begin(_stepped, Step);
@@ -95,7 +95,7 @@ public sealed class LargeKeyTests
         Start(Keeping.Memory, Step);
         Fill("a", 100_000);
         Assert.True(_stepped.States.TryCapture("a", out _, out _));
-        UInt128 hash = StateHash.Compute(_whole);
+        UInt128 hash = _whole.ComputeHash();
 
         long before = GC.GetAllocatedBytesForCurrentThread();
         SnapshotWriter writer = Begin(_stepped, Step);
@@ -128,7 +128,7 @@ public sealed class LargeKeyTests
             (long readBefore, long writtenBefore) = (_store.ReadBytes, _store.WrittenBytes);
             SnapshotWriter writer = Begin(_stepped);
             writer.Continue(int.MaxValue);
-            Assert.Equal(StateHash.Compute(_whole), writer.Checkpoint.StateHash);
+            Assert.Equal(_whole.ComputeHash(), writer.Checkpoint.StateHash);
             return (_store.ReadBytes - readBefore, _store.WrittenBytes - writtenBefore);
         }
     }

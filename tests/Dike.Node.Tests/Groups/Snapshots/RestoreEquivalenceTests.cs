@@ -45,7 +45,7 @@ public sealed class RestoreEquivalenceTests
                 AppliedRing restored = Make(isShared);
                 SnapshotContent content = Write(whole, 1);
                 RestoredState state = SnapshotLoader.Load(content, 1, Machine(isShared));
-                Assert.Equal(StateHash.Compute(whole), state.Hash);
+                Assert.Equal(whole.ComputeHash(), state.Hash);
                 restored.Restore(state);
                 Assert.Equal(Describe(whole), Describe(restored));
                 Assert.Equal(content.Info, Write(restored, int.MaxValue).Info);
@@ -59,7 +59,7 @@ public sealed class RestoreEquivalenceTests
                 }
 
                 Assert.Equal(Write(whole, 1).Info, Write(restored, 1).Info);
-                Assert.Equal(StateHash.Compute(whole), SnapshotLoader.Load(Write(whole, 1), 1, Machine(isShared)).Hash);
+                Assert.Equal(whole.ComputeHash(), SnapshotLoader.Load(Write(whole, 1), 1, Machine(isShared)).Hash);
             },
             iter: Tier.Pick(quick: 40, full: 400));
 
@@ -138,7 +138,7 @@ public sealed class RestoreEquivalenceTests
         SnapshotContent content = Sample();
         byte[] bytes = BytesOf(content);
         byte[] unknown = [.. bytes];
-        unknown[SnapshotWriter.Magic.Length + 1] = 99;
+        unknown[ContentFormat.Magic.Length + 1] = 99;
         byte[] newer = [.. bytes];
         newer[7] = 9;
 
@@ -217,10 +217,10 @@ public sealed class RestoreEquivalenceTests
 
     /// <summary>What a state check at the last applied slot tells the others: a snapshot of that slot must tell the same.</summary>
     private static Checkpoint CheckpointOf(AppliedRing applier) =>
-        new(applier.Applied, applier.Chain.Value, StateHash.Compute(applier));
+        new(applier.Applied, applier.Chain.Value, applier.ComputeHash());
 
     private static string Describe(AppliedRing applier) =>
-        $"{applier.Applied} {applier.LogTime} {applier.Version.Number} {applier.Chain.Value:x32} {StateHash.Compute(applier):x32} "
+        $"{applier.Applied} {applier.LogTime} {applier.Version.Number} {applier.Chain.Value:x32} {applier.ComputeHash():x32} "
         + $"{applier.Schedule.BytesSince} {applier.Sessions.Horizon}";
 
     private static void Apply(AppliedRing applier, Log log, Step step)

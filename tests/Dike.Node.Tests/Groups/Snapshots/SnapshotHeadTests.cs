@@ -45,7 +45,7 @@ public sealed class SnapshotHeadTests
         var restored = new AppliedRing(_source.Description, _inMemory, default);
         restored.Restore(saved.State!);
 
-        Assert.Equal((saved.State!.Hash, saved.State.Hash), (StateHash.Compute(_source), StateHash.Compute(restored)));
+        Assert.Equal((saved.State!.Hash, saved.State.Hash), (_source.ComputeHash(), restored.ComputeHash()));
         GoldenFile.Matches(
             "Snapshots/SnapshotContent6.hex",
             [.. _files.Read(Group, _head.Slot, saved.Snapshot.ContentHash, out _).SelectMany(block => block.ToArray())]);

@@ -25,7 +25,7 @@ public sealed class CarriedTimeFormatTests
         byte[] bytes = [.. delivery.Encode().Span, 5, 0, 0, 0, 0, 0, 0, 0];
 
         Assert.Equal(bytes, (delivery with { SentAt = 5 }).Encode().ToArray());
-        Assert.Equal(5, ((Delivery)SystemCommand.Decode(bytes)).SentAt);
-        Assert.Null(((Delivery)SystemCommand.Decode(delivery.Encode().Span)).SentAt);
+        Assert.Equal(5, ((Delivery)SystemCommands.Decode(bytes)).SentAt);
+        Assert.Null(((Delivery)SystemCommands.Decode(delivery.Encode().Span)).SentAt);
     }
 }

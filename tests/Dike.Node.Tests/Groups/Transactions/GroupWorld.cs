@@ -120,6 +120,6 @@ internal sealed class GroupWorld(int seed, GroupOptions options, params int[] si
     private Call CallOf(TransactionCall said)
     {
         Call call = Of(said.To.Key).NewCaller().Send(said.Message, said.To.Key);
-        return said.DirectTimeoutMs > 0 ? call with { CommandId = Sessionless.IdOf(said.Message) } : call;
+        return said.DirectTimeoutMs > 0 ? call with { CommandId = SystemCommands.SessionlessIdOf(said.Message) } : call;
     }
 }

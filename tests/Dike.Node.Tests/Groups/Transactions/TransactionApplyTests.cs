@@ -234,7 +234,7 @@ public sealed class TransactionApplyTests
     {
         Send(Begin(Step(Ledger.Append, "1a", 1), Step(Ledger.Append, "1b", 1)));
         Send(Part(First, Step(Ledger.Append, "1a", 2), Step(Ledger.Forget, "1b"), Step(Ledger.Append, "1c", 2)));
-        UInt128 before = StateHash.Compute(_applier);
+        UInt128 before = _applier.ComputeHash();
         var writer = new SnapshotWriter(_applier, 1, "Ledger", 0, 1 << 20);
 
         Finish(First, true);
@@ -246,12 +246,12 @@ public sealed class TransactionApplyTests
     public void Snapshot_EveryKindOfItem_GivesTheGoldenBytesAndTheSameStateBack()
     {
         Fill();
-        UInt128 hash = StateHash.Compute(_applier);
+        UInt128 hash = _applier.ComputeHash();
 
         GoldenFile.Matches("Transactions/Items.hex", [.. TransactionCodec.ItemsOf(Table).SelectMany(item => item.ToArray())]);
         Restore(new MachineType<Ledger>());
 
-        Assert.Equal(hash, StateHash.Compute(_applier));
+        Assert.Equal(hash, _applier.ComputeHash());
         Finish(First, true);
         Assert.Equal([7], State("1a").Tokens);
         Assert.Equal(1, _applier.Timers.Count);
@@ -304,7 +304,7 @@ public sealed class TransactionApplyTests
         byte[] payload = BatchCodec.Encode(new BatchHeader(3, Start, 42, 1, 3), [.. all.Select(message => LogEntry.OfLeader(message, Self))]);
 
         GoldenFile.Matches("Transactions/Messages.hex", payload);
-        Assert.Equal(all.Select(message => message.Encode().ToArray()), BatchCodec.Decode(payload).Entries.Select(entry => SystemCommand.Decode(entry.Arguments.Span).Encode().ToArray()));
+        Assert.Equal(all.Select(message => message.Encode().ToArray()), BatchCodec.Decode(payload).Entries.Select(entry => SystemCommands.Decode(entry.Arguments.Span).Encode().ToArray()));
     }
 
     /// <summary>Others may have had the stack for it, so it is no vote.</summary>
@@ -335,7 +335,7 @@ public sealed class TransactionApplyTests
     private void Restore(MachineType type)
     {
         RestoredState state = Load(new SnapshotWriter(_applier, 1, type.Contract.Name, 0, 1 << 20), type);
-        Assert.Equal(StateHash.Compute(_applier), state.Hash);
+        Assert.Equal(_applier.ComputeHash(), state.Hash);
         _applier = Make(type);
         _applier.Restore(state);
     }

@@ -19,7 +19,7 @@ public sealed class TransactionValuesTests
     [InlineData("09" + Id + Id + CommandId + Address + Steps)]
     public void Message_KeepsItsBytes(string hex)
     {
-        var message = (TransactionMessage)SystemCommand.Decode(Convert.FromHexString(hex));
+        var message = (TransactionMessage)SystemCommands.Decode(Convert.FromHexString(hex));
 
         Assert.True(message.WantsValues);
         Assert.Equal(hex, Convert.ToHexString(message.Encode().Span));
@@ -36,14 +36,14 @@ public sealed class TransactionValuesTests
     [InlineData("18" + Id)]
     [InlineData("19" + "02000000" + Attempt + Id)]
     public void MessageOfLevel5_KeepsItsBytes(string hex) =>
-        Assert.Equal(hex, Convert.ToHexString(SystemCommand.Decode(Convert.FromHexString(hex)).Encode().Span));
+        Assert.Equal(hex, Convert.ToHexString(SystemCommands.Decode(Convert.FromHexString(hex)).Encode().Span));
 
     [Theory]
     [InlineData("14" + "08000000" + "0100000002000000" + TwoParts)]
     [InlineData("14" + "05000000" + "00000000" + TwoParts)]
     [InlineData("14" + "08000000" + "0000000002000000" + "18" + Id)]
     public void Plan_ThatDoesNotFit_IsRefused(string hex) =>
-        Assert.Throws<InvalidFrameException>(() => SystemCommand.Decode(Convert.FromHexString(hex)));
+        Assert.Throws<InvalidFrameException>(() => SystemCommands.Decode(Convert.FromHexString(hex)));
 
     [Fact]
     public void SnapshotItemOfALastAgent_KeepsItsBytes()
