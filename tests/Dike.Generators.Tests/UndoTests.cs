@@ -128,7 +128,7 @@ public sealed class UndoTests
             Assert.Equal(n == 0 ? "" : Convert.ToHexString(BitConverter.GetBytes(hashes[key])), Convert.ToHexString(result.Value.Span));
             if (command is 3_000 or 30_000)
             {
-                replica.AppliedRing.ReleaseLog();
+                replica.Log.ReleaseLog();
             }
         }
     }

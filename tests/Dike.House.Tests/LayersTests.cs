@@ -24,6 +24,11 @@ public sealed class LayersTests
     [InlineData(
         "src/Dike.Node/Shards",
         "Heap Handlers Links Inputs Replicas Setup Journal Peers Memory Poison Divergence Deploys Backup Outputs Opening Status Scaling Loop")]
+    [InlineData(
+        "src/Dike.Node/Replicated",
+        "Entries Results Formats Timers Outbox Events Erasure Seals Indexes Legacy Machines UndoPoints Disk States Sessions Outputs Transactions "
+        + "SystemCommands Migration Revisions Progress Divergence Tables Rules Records Backup Expiry Lookups Handlers Rollback Runners Queries "
+        + "Changes Snapshots Splits Log")]
     [InlineData("src/Dike.Sql", "Engine Columns Tables Statements Output Tool")]
     public void Folders_UseOnlyLowerOnes(string project, string order)
     {

@@ -73,20 +73,21 @@ internal sealed record ReplayCheck(GroupId Group, int Partition, Slot Slot, long
     public bool Fails(MachineType type, RecoveredState log, RestoredState? state, CancellationToken cancellationToken)
     {
         Invariant.Require(CanReplay(log), $"slot {Slot} of a log through {log.Last}");
-        var applier = new AppliedRing(new GroupDescription(Group, type.Contract.Name, Partition, [], ReplicaId.None), type, self: default);
+        var copy = new AppliedLog(new GroupDescription(Group, type.Contract.Name, Partition, [], ReplicaId.None), type, self: default);
         try
         {
-            SnapshotRecovery.Restore(applier, state);
-            return Fails(applier, log, cancellationToken);
+            SnapshotRecovery.Restore(copy, state);
+            return Fails(copy, log, cancellationToken);
         }
         finally
         {
-            applier.Tables.Release();
+            copy.Own.Tables.Release();
         }
     }
 
-    private bool Fails(AppliedRing applier, RecoveredState log, CancellationToken cancellationToken)
+    private bool Fails(AppliedLog copy, RecoveredState log, CancellationToken cancellationToken)
     {
+        AppliedRing applier = copy.Own;
         EntryBatch[] batches = [.. log.Log.TakeWhile(batch => batch.First <= Slot)];
         foreach (EntryBatch batch in batches)
         {
@@ -99,7 +100,7 @@ internal sealed record ReplayCheck(GroupId Group, int Partition, Slot Slot, long
         foreach (EntryBatch batch in batches.TakeWhile(_ => IsSound()))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            applier.Apply(batch, batch.Last < Slot ? batch.Last : Slot, [], new ApplyOutputs());
+            copy.Apply(batch, batch.Last < Slot ? batch.Last : Slot, [], new ApplyOutputs());
         }
 
         return IsSound() && applier.LogTime == LogTime && Of(applier) != this;

@@ -22,11 +22,11 @@ internal sealed class FailureRuns
     private readonly MachineType<AccountSum> _type = new();
     private readonly List<AppliedCommand> _applied = [];
     private readonly GroupOutputs _outputs = new();
-    private readonly AppliedRing _applier;
+    private readonly AppliedLog _log;
 
     private FailureRuns()
     {
-        _applier = new AppliedRing(
+        _log = new AppliedLog(
             new GroupDescription(new GroupId(1), "sums", 0, [], new ReplicaId(1)),
             _type,
             default,
@@ -61,8 +61,8 @@ internal sealed class FailureRuns
 
     private double UntilNextSnapshot()
     {
-        var snapshot = new SnapshotWriter(_applier, 1, "sums", 0, 1 << 20);
-        _applier.ReleaseLog();
+        var snapshot = new SnapshotWriter(_log.Own, 1, "sums", 0, 1 << 20);
+        _log.ReleaseLog();
         snapshot.Continue(int.MaxValue);
         return Time(nameof(AccountSum.Add), Enumerable.Repeat(1L, new GroupOptions().SnapshotEverySlots), CallStatus.Done);
     }
@@ -71,15 +71,16 @@ internal sealed class FailureRuns
     private double Time(string command, IEnumerable<long> arguments, CallStatus expected)
     {
         uint tag = _type.Contract.Methods.Single(method => method.Name == command).Tag;
-        (TimeSpan taken, long first) = (TimeSpan.Zero, _applier.Applied.Value);
+        (TimeSpan taken, long first) = (TimeSpan.Zero, _log.Applied.Value);
         foreach (long[] some in arguments.Chunk(BatchSlots))
         {
-            ulong answered = (ulong)_applier.Applied.Value;
+            ulong answered = (ulong)_log.Applied.Value;
             LogEntry[] entries = [.. some.Select((n, index) => new LogEntry(LogEntryKind.Command, 0, new CommandId(1, 1, answered + 1 + (ulong)index), answered, default, tag, "key", BitConverter.GetBytes(n)))];
-            var batch = new EntryBatch(_applier.Applied + 1, entries.Length, EntryKind.Commands, BatchCodec.Encode(new BatchHeader(1, 1, 0, long.MaxValue, 1), entries));
+            var batch = new EntryBatch(
+                _log.Applied + 1, entries.Length, EntryKind.Commands, BatchCodec.Encode(new BatchHeader(1, 1, 0, long.MaxValue, 1), entries));
             _applied.Clear();
             long start = Stopwatch.GetTimestamp();
-            _applier.Apply(batch, _applied, _outputs);
+            _log.Apply(batch, _applied, _outputs);
             taken += Stopwatch.GetElapsedTime(start);
             if (_applied.Exists(one => one.Result?.Status != expected))
             {
@@ -87,6 +88,6 @@ internal sealed class FailureRuns
             }
         }
 
-        return taken.TotalNanoseconds / (_applier.Applied.Value - first);
+        return taken.TotalNanoseconds / (_log.Applied.Value - first);
     }
 }

@@ -10,12 +10,14 @@ namespace Dike.Generators.Tests.Consumers;
 /// <summary>A generated machine under the node's own applier: each command is decided at once.</summary>
 internal sealed class LoneReplica(MachineProbe probe, MachineType? type = null, IHandlerNotes? notes = null)
 {
-    public AppliedRing AppliedRing { get; } = new(
+    public AppliedLog Log { get; } = new(
         new GroupDescription(new GroupId(1), "ring", 0, [new GroupMember(new ReplicaId(1), 1, "node")], new ReplicaId(1)),
         type ?? probe.Type,
         new Holder(1, 1),
         founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node", 5)]),
         notes: notes);
+
+    public AppliedRing AppliedRing => Log.Own;
 
     public static LogEntry Command(ulong sequence, string command, byte[] arguments, string key = "key") =>
         new(LogEntryKind.Command, 0, new CommandId(1, 1, sequence), 0, default, WireNames.TagOf(command), key, arguments);
@@ -29,7 +31,8 @@ internal sealed class LoneReplica(MachineProbe probe, MachineType? type = null, 
     public List<AppliedCommand> Apply(BatchHeader header, params LogEntry[] entries)
     {
         var applied = new List<AppliedCommand>();
-        AppliedRing.Apply(new EntryBatch(AppliedRing.Applied + 1, entries.Length, EntryKind.Commands, BatchCodec.Encode(header, entries)), applied, new GroupOutputs());
+        Log.Apply(
+            new EntryBatch(Log.Applied + 1, entries.Length, EntryKind.Commands, BatchCodec.Encode(header, entries)), applied, new GroupOutputs());
         return applied;
     }
 

@@ -304,7 +304,7 @@ public sealed class ProofTests(ProofTests.Builds builds) : IClassFixture<ProofTe
         Enumerable.Range(0, 2_000).ToList().ForEach(_ => replica.Apply("Do", []));
         Assert.Equal(1, BitConverter.ToInt32(replica.Apply("Tell", []).Value.Span));
 
-        replica.AppliedRing.ReleaseLog();
+        replica.Log.ReleaseLog();
         Assert.True(replica.AppliedRing.States.TryCapture("key", out _, out _));
         Enumerable.Range(0, 2_000).ToList().ForEach(_ => replica.Apply("Do", []));
 

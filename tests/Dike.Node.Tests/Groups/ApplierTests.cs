@@ -34,15 +34,15 @@ public sealed class ApplierTests
     public void Apply_SameBatchTwice_BreaksTheInvariant()
     {
         EntryBatch batch = Batch(1, _caller.Command(Ledger.Add, 1));
-        _applier.Apply(batch, _applied, _outputs);
+        _applier.AppliedLog.Apply(batch, _applied, _outputs);
 
-        Assert.Throws<InvariantViolatedException>(() => _applier.Apply(batch, _applied, _outputs));
+        Assert.Throws<InvariantViolatedException>(() => _applier.AppliedLog.Apply(batch, _applied, _outputs));
         Assert.Equal(1, State(_applier).Value);
     }
 
     [Fact]
     public void Apply_BatchBehindAGap_BreaksTheInvariant() =>
-        Assert.Throws<InvariantViolatedException>(() => _applier.Apply(Batch(2, _caller.Command(Ledger.Add, 1)), _applied, _outputs));
+        Assert.Throws<InvariantViolatedException>(() => _applier.AppliedLog.Apply(Batch(2, _caller.Command(Ledger.Add, 1)), _applied, _outputs));
 
     [Fact]
     public void Apply_SameCommandInTwoSlots_ExecutesOnceAndGivesTheFirstResult()
@@ -133,7 +133,7 @@ public sealed class ApplierTests
     {
         byte[] payload = BatchCodec.Encode(Header() with { MachineVersion = version }, [LogEntry.StateCheck(1)]);
 
-        _applier.Apply(new EntryBatch(Slot.First, 1, EntryKind.Commands, payload), _applied, _outputs);
+        _applier.AppliedLog.Apply(new EntryBatch(Slot.First, 1, EntryKind.Commands, payload), _applied, _outputs);
 
         Assert.Equal(Slot.None, _applier.Applied);
         Assert.Contains("this build applies versions 2 to 3", _applier.Version.StalledReason, StringComparison.Ordinal);
@@ -146,7 +146,7 @@ public sealed class ApplierTests
         LogEntry again = LogEntry.Command(_caller.CommandWithoutArgument(Ledger.TellVersion), Other);
         byte[] payload = BatchCodec.Encode(Header() with { MachineVersion = 3 }, [tell, LogEntry.RaiseVersion(0, 2), again]);
 
-        _applier.Apply(new EntryBatch(Slot.First, 3, EntryKind.Commands, payload), _applied, _outputs);
+        _applier.AppliedLog.Apply(new EntryBatch(Slot.First, 3, EntryKind.Commands, payload), _applied, _outputs);
 
         Assert.Equal([3, 2], _applied.Select(applied => (int)applied.Result!.Value.Span[0]));
     }
@@ -214,7 +214,7 @@ public sealed class ApplierTests
     public void Apply_PartitionScope_AllKeysShareOneState()
     {
         AppliedRing shared = Make(new MachineType<SharedLedger>());
-        shared.Apply(Batch(1, _caller.Command(Ledger.Add, 1, "a"), _caller.Command(Ledger.Add, 2, "b")), _applied, _outputs);
+        shared.AppliedLog.Apply(Batch(1, _caller.Command(Ledger.Add, 1, "a"), _caller.Command(Ledger.Add, 2, "b")), _applied, _outputs);
 
         Assert.Equal(3, ((SharedLedger)shared.States.Find("c")!).Ledger.Value);
         Assert.Equal(1, shared.States.Count);
@@ -223,8 +223,8 @@ public sealed class ApplierTests
     [Fact]
     public void Apply_BatchWithOlderTime_LogTimeStays()
     {
-        _applier.Apply(Batch(1, Header(), _caller.Command(Ledger.Add, 1)), _applied, _outputs);
-        _applier.Apply(Batch(2, Header() with { LogTime = Now - 500 }, _caller.Command(Ledger.Add, 1)), _applied, _outputs);
+        _applier.AppliedLog.Apply(Batch(1, Header(), _caller.Command(Ledger.Add, 1)), _applied, _outputs);
+        _applier.AppliedLog.Apply(Batch(2, Header() with { LogTime = Now - 500 }, _caller.Command(Ledger.Add, 1)), _applied, _outputs);
 
         Assert.Equal(Now, _applier.LogTime);
     }
@@ -234,8 +234,8 @@ public sealed class ApplierTests
     {
         AppliedRing twin = Make();
         EntryBatch batch = Batch(1, _caller.CommandWithoutArgument(Ledger.Draw), _caller.CommandWithoutArgument(Ledger.Draw, "other"));
-        _applier.Apply(batch, _applied, _outputs);
-        twin.Apply(batch, _applied, _outputs);
+        _applier.AppliedLog.Apply(batch, _applied, _outputs);
+        twin.AppliedLog.Apply(batch, _applied, _outputs);
 
         Assert.Equal(State(_applier).Value, State(twin).Value);
         Assert.NotEqual(State(_applier).Value, ((Ledger)_applier.States.Find("other")!).Value);
@@ -282,10 +282,10 @@ public sealed class ApplierTests
         Assert.Empty(_outputs.Replies);
     }
 
-    private static AppliedRing Make(MachineType? machine = null) => new(
+    private static AppliedRing Make(MachineType? machine = null) => new AppliedLog(
         new GroupDescription(new GroupId(1), "ledger", 0, [new GroupMember(new ReplicaId(1), 1, "node-1")], new ReplicaId(1)),
         machine ?? new MachineType<Ledger>(),
-        Self);
+        Self).Own;
 
     private static CommandId Id(ulong sequence) => new(Now, 1, sequence);
 
@@ -309,5 +309,5 @@ public sealed class ApplierTests
     private void Apply(params Call[] calls) => Apply(Other, calls);
 
     private void Apply(Holder holder, params Call[] calls) =>
-        _applier.Apply(Batch(_applier.Applied.Value + 1, Header(), holder, calls), _applied, _outputs);
+        _applier.AppliedLog.Apply(Batch(_applier.Applied.Value + 1, Header(), holder, calls), _applied, _outputs);
 }

@@ -143,11 +143,11 @@ public sealed class CallMigrationTests
         GoldenFile.Matches("Groups/Snapshots/SnapshotLayouts.hex", Save().Bytes);
     }
 
-    private static AppliedRing Make(MachineType type) => new(
+    private static AppliedRing Make(MachineType type) => new AppliedLog(
         new GroupDescription(new GroupId(1), "Store", 0, [], ReplicaId.None),
         type,
         new Holder(1, 1),
-        founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node", 5)]));
+        founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node", 5)])).Own;
 
     private static Call Command(ulong sequence, TransactionStep step) =>
         new(1, 1, "Store", step.Method, false, Consistency.Linearizable, new CommandId(1, 1, sequence), 0, 1, 1, step.Key, step.Arguments);
@@ -179,7 +179,7 @@ public sealed class CallMigrationTests
 
     private void Apply(Call call) => Apply(LogEntry.Command(call, default));
 
-    private void Apply(LogEntry entry) => _applier.Apply(
+    private void Apply(LogEntry entry) => _applier.AppliedLog.Apply(
         new EntryBatch(_applier.Applied + 1, 1, EntryKind.Commands, BatchCodec.Encode(new BatchHeader(1, 1, 1, 1_000, 10), [entry])),
         [],
         new GroupOutputs());
@@ -214,6 +214,6 @@ public sealed class CallMigrationTests
     {
         (SnapshotInfo info, byte[] bytes) = Save();
         _applier = Make(type);
-        _applier.Restore(SnapshotLoader.Load(Snapshots.RestoreEquivalenceTests.Content(info, bytes), 1, type));
+        _applier.AppliedLog.Restore(SnapshotLoader.Load(Snapshots.RestoreEquivalenceTests.Content(info, bytes), 1, type));
     }
 }

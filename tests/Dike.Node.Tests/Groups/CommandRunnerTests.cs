@@ -21,7 +21,7 @@ public sealed class CommandRunnerTests
     public void RunOnCopy_CommandLeavesAListInTwoPlaces_Fails()
     {
         var type = new MachineType<Rows>();
-        var applier = new AppliedRing(new GroupDescription(new GroupId(1), "rows", 0, [], new ReplicaId(1)), type, default);
+        var applier = new AppliedLog(new GroupDescription(new GroupId(1), "rows", 0, [], new ReplicaId(1)), type, default).Own;
         var runner = new CommandRunner(applier, notes: null);
         object machine = new Rows();
 

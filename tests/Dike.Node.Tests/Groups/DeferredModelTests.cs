@@ -52,9 +52,9 @@ public sealed class DeferredModelTests
             LogEntry[] entries = [.. commands.Select(Entry)];
             var batch = new EntryBatch(new Slot(slot), 2, EntryKind.Commands, BatchCodec.Encode(new BatchHeader(1, time, 1, Expiry, 0), entries));
             applied.Clear();
-            applier.Apply(batch, applied, new GroupOutputs());
-            twin.Apply(batch, new Slot(slot), [], new GroupOutputs());
-            twin.Apply(batch, batch.Last, [], new GroupOutputs());
+            applier.AppliedLog.Apply(batch, applied, new GroupOutputs());
+            twin.AppliedLog.Apply(batch, new Slot(slot), [], new GroupOutputs());
+            twin.AppliedLog.Apply(batch, batch.Last, [], new GroupOutputs());
             model.Expire(time, applier.Sessions);
             foreach ((CommandId id, string method, long item) in commands)
             {
@@ -87,8 +87,10 @@ public sealed class DeferredModelTests
         }
     }
 
-    private static AppliedRing Make() => new(
-        new GroupDescription(new GroupId(1), "queue", 0, [new GroupMember(new ReplicaId(1), 1, "node-1")], new ReplicaId(1)), Machine, new Holder(1, 1));
+    private static AppliedRing Make() => new AppliedLog(
+        new GroupDescription(new GroupId(1), "queue", 0, [new GroupMember(new ReplicaId(1), 1, "node-1")], new ReplicaId(1)),
+        Machine,
+        new Holder(1, 1)).Own;
 
     private static LogEntry Entry((CommandId Id, string Method, long Item) command) => new(
         LogEntryKind.Command,

@@ -116,8 +116,11 @@ public sealed class FirstUndoTests
     private sealed class Log(MachineType type, Random random)
     {
         private SnapshotWriter? _writer;
-        private readonly AppliedRing _applier = new(
-            new GroupDescription(new GroupId(1), "trail", 0, [], new ReplicaId(1)), type, default, founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node-1", 5)]));
+        private readonly AppliedRing _applier = new AppliedLog(
+            new GroupDescription(new GroupId(1), "trail", 0, [], new ReplicaId(1)),
+            type,
+            default,
+            founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node-1", 5)])).Own;
 
         private readonly Caller _caller = new(Start, 1);
         private readonly uint _walk = type.Contract.Methods[^1].Tag;
@@ -163,7 +166,7 @@ public sealed class FirstUndoTests
                     Apply(Walk("1a", 8), LogEntry.Command(_caller.Command(Trail.TagOf<OwnTrail>(nameof(Trail.Stroll)), -1, key), default), Walk(key, 9));
                     break;
                 default:
-                    _applier.Apply(new EntryBatch(next, 1, EntryKind.EpochStart, default), [], new GroupOutputs());
+                    _applier.AppliedLog.Apply(new EntryBatch(next, 1, EntryKind.EpochStart, default), [], new GroupOutputs());
                     break;
             }
         }
@@ -173,7 +176,7 @@ public sealed class FirstUndoTests
         {
             _writer?.Detach();
             _writer = new SnapshotWriter(_applier, 1, "trail", 0, 4_096);
-            _applier.ReleaseLog();
+            _applier.AppliedLog.ReleaseLog();
             if (random.Next(2) == 0)
             {
                 _writer.Continue(int.MaxValue);
@@ -187,7 +190,7 @@ public sealed class FirstUndoTests
             var applied = new List<AppliedCommand>();
             foreach (Slot through in new[] { batch.First + random.Next(entries.Length), batch.Last }.Distinct())
             {
-                _applier.Apply(batch, through, applied, new GroupOutputs());
+                _applier.AppliedLog.Apply(batch, through, applied, new GroupOutputs());
             }
 
             Assert.Equal((true, UndoKind.Replay), (type.TryFindCommand(_walk, out UndoKind way), way));

@@ -255,8 +255,8 @@ internal sealed class GroupHarness
     {
         ulong id = ++_lastCheck;
         ElectLeader().RequestStateCheck(id);
-        RunUntil(() => Nodes.All(node => !node.IsUp || node.Core.AppliedRing.Checks.Find(id) is not null));
-        return Nodes.Where(node => node.IsUp).Select(node => node.Core.AppliedRing.Checks.Find(id)!.Value.StateHash).Distinct().Single();
+        RunUntil(() => Nodes.All(node => !node.IsUp || node.Core.AppliedRing.Log.Checks.Find(id) is not null));
+        return Nodes.Where(node => node.IsUp).Select(node => node.Core.AppliedRing.Log.Checks.Find(id)!.Value.StateHash).Distinct().Single();
     }
 
     private sealed class EmptyServices : IServiceProvider

@@ -51,7 +51,7 @@ public sealed class IdempotencyFormatTests
 
         static UInt128 HashOf(string code, string message)
         {
-            var applier = new AppliedRing(new GroupDescription(default, "q", 0, [], ReplicaId.None), new MachineType<BlockingQueue>(), default);
+            var applier = new AppliedLog(new GroupDescription(default, "q", 0, [], ReplicaId.None), new MachineType<BlockingQueue>(), default).Own;
             applier.Sessions.Idempotency.Put(new IdempotencyRecord(1, 2, default, StoredResult.Rejected(Slot.First, code, message)));
             return applier.ComputeHash();
         }

@@ -64,9 +64,9 @@ public sealed class RecoveryTests
 
         harness.Settle();
 
-        Assert.Null(node.Core.AppliedRing.Checks.Find(1));
-        Assert.NotNull(node.Core.AppliedRing.Checks.Find(2));
-        Assert.NotNull(node.Core.AppliedRing.Checks.Find(StateChecks.Capacity + 1));
+        Assert.Null(node.Core.AppliedRing.Log.Checks.Find(1));
+        Assert.NotNull(node.Core.AppliedRing.Log.Checks.Find(2));
+        Assert.NotNull(node.Core.AppliedRing.Log.Checks.Find(StateChecks.Capacity + 1));
     }
 
     [Fact]

@@ -36,7 +36,7 @@ public sealed class SessionModelTests
         var random = new Random(seed);
         var model = new SessionModel(Expiry);
         var description = new GroupDescription(new GroupId(1), "ledger", 0, [new GroupMember(new ReplicaId(1), 1, "node-1")], new ReplicaId(1));
-        var applier = new AppliedRing(description, new MachineType<Ledger>(), new Holder(1, 1));
+        var applier = new AppliedLog(description, new MachineType<Ledger>(), new Holder(1, 1)).Own;
         var applied = new List<AppliedCommand>();
         long time = TimeSpan.FromDays(1).Ticks;
         var sent = new List<LogEntry>();
@@ -47,7 +47,7 @@ public sealed class SessionModelTests
             count += entries.Length;
             long first = applier.Applied.Value + 1;
             applied.Clear();
-            applier.Apply(
+            applier.AppliedLog.Apply(
                 new EntryBatch(new Slot(first), entries.Length, EntryKind.Commands, BatchCodec.Encode(new BatchHeader(3, time, 1, Expiry, 0), entries)), applied, new GroupOutputs());
             model.BeginBatch(time);
             for (int i = 0; i < entries.Length; i++)

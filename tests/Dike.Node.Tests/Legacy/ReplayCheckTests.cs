@@ -50,7 +50,7 @@ public sealed class ReplayCheckTests
     public void Fails_CheckWithinABatch_GoesByTheCommandsThroughItsSlot(long first, long second, bool fails)
     {
         AppliedRing applier = Make();
-        applier.Apply(Batch(1, Add(5), Add(1)), Slot.First, [], new GroupOutputs());
+        applier.AppliedLog.Apply(Batch(1, Add(5), Add(1)), Slot.First, [], new GroupOutputs());
 
         Assert.Equal(fails, CheckOf(applier, []).Fails(Machine, LogOf(Batch(1, Add(first), Add(second))), null, Running));
 
@@ -68,13 +68,14 @@ public sealed class ReplayCheckTests
         Assert.False(check.CanReplay(LogOf(log[0] with { Payload = default, Lost = new LostPayload(9, 9) }, log[1])));
     }
 
-    private static AppliedRing Make() => new(new GroupDescription(new GroupId(1), "ledger", 4, [], ReplicaId.None), Machine, new Holder(100, 1));
+    private static AppliedRing Make() =>
+        new AppliedLog(new GroupDescription(new GroupId(1), "ledger", 4, [], ReplicaId.None), Machine, new Holder(100, 1)).Own;
 
     private static ReplayCheck CheckOf(params EntryBatch[] log) => CheckOf(Make(), log);
 
     private static ReplayCheck CheckOf(AppliedRing applier, EntryBatch[] log)
     {
-        Array.ForEach(log, batch => applier.Apply(batch, [], new GroupOutputs()));
+        Array.ForEach(log, batch => applier.AppliedLog.Apply(batch, [], new GroupOutputs()));
         return ReplayCheck.Of(applier)!;
     }
 

@@ -52,7 +52,8 @@ internal sealed class AppliedTally
         {
             Secret = AppliedRing.Tables.Level >= FeatureLevels.KeyedIds ? new IdSecret(7) : null,
         };
-        AppliedRing.Apply(new EntryBatch(AppliedRing.Applied + 1, 1, EntryKind.Commands, BatchCodec.Encode(header, [entry])), [], new ApplyOutputs());
+        AppliedRing.AppliedLog.Apply(
+            new EntryBatch(AppliedRing.Applied + 1, 1, EntryKind.Commands, BatchCodec.Encode(header, [entry])), [], new ApplyOutputs());
     }
 
     /// <summary>The tables of a snapshot of the applied slot.</summary>
@@ -69,7 +70,7 @@ internal sealed class AppliedTally
     private string[] Describe(RestoredState state)
     {
         AppliedRing applier = _group.CreateApplier(state.Tables.Type);
-        applier.Restore(state);
+        applier.AppliedLog.Restore(state);
         return Copies.Describe(applier);
     }
 

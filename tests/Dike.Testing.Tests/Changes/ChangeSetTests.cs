@@ -231,7 +231,7 @@ public sealed class ChangeSetTests
             "level" => () => tally.Apply(LogEntry.RaiseLevel(8)),
             "revision" => tally.NameRevision,
             "restore" => () => tally.Apply(LogEntry.Restore(new RestoreStep(BackupAction.Close, 1, 0, default).Encode())),
-            _ => () => tally.AppliedRing.Restore(later),
+            _ => () => tally.AppliedRing.AppliedLog.Restore(later),
         };
         happen();
 

@@ -52,7 +52,7 @@ internal sealed class CopyRun
         {
             foreach (AppliedRing applier in _followers.Append(_source).Append(_twin))
             {
-                applier.Apply(batch, [], new ApplyOutputs());
+                applier.AppliedLog.Apply(batch, [], new ApplyOutputs());
             }
 
             Step(isLast: batch.Last == _log.Batches[^1].Last);
@@ -173,7 +173,7 @@ internal sealed class CopyRun
     private AppliedRing Adopt(RestoredState state)
     {
         AppliedRing applier = _log.CreateApplier(state.Tables.Type);
-        applier.Restore(state);
+        applier.AppliedLog.Restore(state);
         return applier;
     }
 
@@ -181,7 +181,7 @@ internal sealed class CopyRun
     {
         foreach (EntryBatch batch in _log.Batches.Where(batch => batch.First > copy.Applied && batch.Last <= _twin.Applied))
         {
-            copy.Apply(batch, [], new ApplyOutputs());
+            copy.AppliedLog.Apply(batch, [], new ApplyOutputs());
         }
 
         _followers.Add(copy);

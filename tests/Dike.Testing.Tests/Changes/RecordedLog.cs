@@ -77,7 +77,7 @@ internal sealed class RecordedLog(GroupDescription description, MachineType type
         }
     }
 
-    public AppliedRing CreateApplier(MachineType machine) => new(description, machine, self: default, founding: Founding);
+    public AppliedRing CreateApplier(MachineType machine) => new AppliedLog(description, machine, self: default, founding: Founding).Own;
 
     private void Add(EntryBatch batch)
     {

@@ -60,7 +60,7 @@ public sealed class RewindTests : ConsumerScript
 
         FeedCommand[] late = [new Consumed("ear", before.Through), new ConsumerProgress(before, [(before.Through, "bad")])];
 
-        Assert.All(late, entry => Assert.False(entry.Apply(new SystemContext { AppliedRing = applier })));
+        Assert.All(late, entry => Assert.False(entry.Apply(applier.Events, applier.Outbox)));
         Assert.True(await StatusAsync() is { Lag: 3, ParkedEvents: 0 });
     });
 }

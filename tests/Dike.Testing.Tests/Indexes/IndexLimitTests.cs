@@ -162,7 +162,7 @@ public sealed class IndexLimitTests
 
         // Each article takes 2 MiB of this heap, so all of them do not fit.
         AppliedRing applier = cluster.Cluster.Replicas.Single(replica => replica.Machine == nameof(Article)).AppliedRing;
-        applier.Log.BeforeEntry += _ => heap.LiveMiB = 69 + (2 * applier.States.Count);
+        applier.AppliedLog.BeforeEntry += _ => heap.LiveMiB = 69 + (2 * applier.States.Count);
         string[] tags = [.. Enumerable.Repeat("tag", 15_000)];
         Task[] burst = [.. Enumerable.Range(0, 20).Select(key => cluster.Client.Article($"{key}").PostAsync("", tags))];
         await Assert.ThrowsAsync<DikeOverloadedException>(() => Task.WhenAll(burst));

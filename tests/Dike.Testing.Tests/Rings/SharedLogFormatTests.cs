@@ -158,7 +158,7 @@ public sealed class SharedLogFormatTests
     private void AssertIsHere(RestoredState state)
     {
         AppliedRing copy = CreateLog();
-        copy.Restore(state);
+        copy.AppliedLog.Restore(state);
 
         Assert.Equal([CellarRing, TallyRing], copy.Rings.Hosted.Select(ring => ring.Ring));
         Assert.Equal(_log.Rings.Hosted.Select(ring => ring.States.Keys.Order()), copy.Rings.Hosted.Select(ring => ring.States.Keys.Order()));
@@ -191,6 +191,6 @@ public sealed class SharedLogFormatTests
             Secret = _log.Tables.Level >= FeatureLevels.KeyedIds ? Header.Secret : null,
             Hosted = ring is null ? null : new HostedBatch(ring.Group, []),
         };
-        _log.Apply(new EntryBatch(_log.Applied + 1, 1, EntryKind.Commands, BatchCodec.Encode(header, [entry])), [], new ApplyOutputs());
+        _log.AppliedLog.Apply(new EntryBatch(_log.Applied + 1, 1, EntryKind.Commands, BatchCodec.Encode(header, [entry])), [], new ApplyOutputs());
     }
 }

@@ -102,8 +102,8 @@ public sealed class PartitionCopyTests
 
     private static string[] Describe(GroupId child, RestoredState state)
     {
-        var applier = new AppliedRing(new GroupDescription(child, "Tally", 0, [], ReplicaId.None), state.Tables.Type, self: default);
-        applier.Restore(state);
+        var applier = new AppliedLog(new GroupDescription(child, "Tally", 0, [], ReplicaId.None), state.Tables.Type, self: default).Own;
+        applier.AppliedLog.Restore(state);
         while (state.Tables.States.Indexes!.BuildSlice())
         {
         }

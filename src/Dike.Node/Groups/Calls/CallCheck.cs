@@ -153,7 +153,9 @@ internal static class CallCheck
             return Sessionless.Is(call.CommandId) && call.Extras?.IdempotencyKey is null ? null : "A release has no session or idempotency key.";
         }
 
-        bool needsNoSession = call.Extras is { IsClaim: true } ? Sessionless.Is(call.CommandId) : call.CommandId == SystemCommands.SessionlessIdOf(message);
+        bool needsNoSession = call.Extras is { IsClaim: true }
+            ? Sessionless.Is(call.CommandId)
+            : call.CommandId == SystemCommands.SessionlessIdOf(message);
         return call.IsQuery || (call.CommandId.Sequence > 0 && needsNoSession) ? null : InvalidId(call);
     }
 

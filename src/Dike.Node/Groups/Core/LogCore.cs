@@ -55,11 +55,11 @@ internal sealed class LogCore
     {
         var replica = new Replica(description.Here, description.CoreMembers, recovered, options.Paxos, 1 + (long)holder.Boot);
         var schedule = new SnapshotSchedule(options.SnapshotEverySlots, options.SnapshotEveryBytes);
-        var applier =
-            new AppliedRing(description, machine, holder, options.CheckpointEverySlots, schedule, LogConfiguration.Founding(replica), notes);
+        var log = new AppliedLog(description, machine, holder, options.CheckpointEverySlots, schedule, LogConfiguration.Founding(replica), notes);
+        AppliedRing applier = log.Own;
         Invariant.Require(state?.Slot == recovered.Snapshot?.Slot, $"a state of slot {state?.Slot} for a log behind {recovered.Snapshot}");
-        SnapshotRecovery.Restore(applier, state);
-        applier.InheritedThrough = long.MaxValue;
+        SnapshotRecovery.Restore(log, state);
+        log.InheritedThrough = long.MaxValue;
         _options = options;
         _budget = node ?? InFlightBudget.Unlimited;
         Replica = replica;
@@ -67,7 +67,7 @@ internal sealed class LogCore
         Members = new GroupMembers(replica, applier.Description);
         Stored = new StoredLog(replica, options, read);
         var watch = new DivergenceWatch(Members.Here.Id, [.. Members.Current.Select(member => member.Id)], start.Refutation);
-        Loop = new ApplyLoop(replica, Stored, applier, new ApplyGuard(start, recovered.Last), watch);
+        Loop = new ApplyLoop(replica, Stored, log, new ApplyGuard(start, recovered.Last), watch);
         Loop.Snapshots = Snapshots = new GroupSnapshots(replica, Loop, recovered.Snapshot, applier.Description.Group, applier.Type, options);
         Leadership = new Leadership(replica, Members);
         Proposer proposer = MakeProposer(applier, holder, options, host: null);

@@ -191,7 +191,7 @@ internal sealed class GroupDeploy
         long storedBytes = tables.All.Sum(static table => table.States.StoredBytes);
         bool copies = _options.ClusterLevel() >= FeatureLevels.LoggedSets && tables.Level >= FeatureLevels.Floor && !_avoidsSets
             && Math.Max(stateBytes, storedBytes) > _options.LastSetBytes / CopyPace.TinyShare;
-        if (_copy is null && copies && successor != 0 && !IsPaused && !_pause.IsResting && _loop.AppliedRing.IsBetweenBatches)
+        if (_copy is null && copies && successor != 0 && !IsPaused && !_pause.IsResting && _loop.AppliedLog.IsBetweenBatches)
         {
             // A deploy cancels a split, whose copy may not have heard of that yet.
             Array.ForEach([.. tables.All], static table => table.Tracker?.Dispose());

@@ -78,7 +78,7 @@ internal sealed class HandoverCopy(Replica replica, ApplyLoop loop, Proposer pro
     /// <summary>Begins the next set if it is due, and proposes pieces.</summary>
     public void Send(bool isPaused, Moment now, GroupOutputs outputs)
     {
-        bool isDue = _writers.Count == 0 && loop.LastWork > _tracker.Since && loop.AppliedRing.IsBetweenBatches
+        bool isDue = _writers.Count == 0 && loop.LastWork > _tracker.Since && loop.AppliedLog.IsBetweenBatches
             && (isPaused ? loop.AppliedRing.Applied == replica.Last : _hasRoundEnded && (_hasTicked || !Pace.IsClose));
         if ((!isDue && (_writers.Count == 0 || !HasRoom)) || outputs.Defer())
         {

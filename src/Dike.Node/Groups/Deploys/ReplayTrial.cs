@@ -9,15 +9,15 @@ namespace Dike.Node.Groups;
 /// Replays another build's log on a copy of the state, to see whether it reaches changed code. The log alone does not tell: the commands of
 /// timers, messages and lock queues are in the state. Pure, and used once.
 /// </summary>
-/// <param name="applier">The copy.</param>
+/// <param name="copy">The copy.</param>
 /// <param name="start">The slot after which the replay would begin.</param>
 /// <param name="scope">How far it may go.</param>
-internal sealed class ReplayTrial(AppliedRing applier, Slot start, TrialScope scope)
+internal sealed class ReplayTrial(AppliedLog copy, Slot start, TrialScope scope)
 {
     /// <summary>How much later than a command that crashed its leader another one can have got a slot.</summary>
     private const long InFlightTicks = TimeSpan.TicksPerSecond;
 
-    private readonly RevisionGate _gate = new(applier);
+    private readonly RevisionGate _gate = new(copy);
     private readonly List<Revision> _logged = [];
     private readonly Dictionary<MachineType, ChangedCode> _changes = [];
 
@@ -30,7 +30,7 @@ internal sealed class ReplayTrial(AppliedRing applier, Slot start, TrialScope sc
     /// <param name="log">All decided batches after the copy's slot.</param>
     public ReplayVerdict Run(IReadOnlyList<EntryBatch> log)
     {
-        Invariant.Require(applier.Applied <= start && start < log[^1].Last, $"a trial from slot {start}, on the state of slot {applier.Applied}");
+        Invariant.Require(copy.Applied <= start && start < log[^1].Last, $"a trial from slot {start}, on the state of slot {copy.Applied}");
         LookAhead(log);
         var verdict = new ReplayVerdict(_gate.Own!.Id);
         try
@@ -67,13 +67,13 @@ internal sealed class ReplayTrial(AppliedRing applier, Slot start, TrialScope sc
 
     private void LookAhead(IReadOnlyList<EntryBatch> log)
     {
-        Compare(applier.Tables.Revision.Current);
+        Compare(copy.Own.Tables.Revision.Current);
         foreach (EntryBatch batch in log)
         {
             Compare(_gate.Take(batch)?.To);
             if (BatchCodec.SkippedSlot(batch) is { } skipped)
             {
-                applier.Skipped.Learn(skipped, batch.First, applier.Applied);
+                copy.Skipped.Learn(skipped, batch.First, copy.Applied);
             }
         }
 
@@ -91,35 +91,35 @@ internal sealed class ReplayTrial(AppliedRing applier, Slot start, TrialScope sc
         {
             LogBatch before = BatchCodec.DecodeDecided(batch, []);
             LogBatch after = BatchCodec.DecodeDecided(replayed, []);
-            if (applier.Rings.Of(batch) is { IsAway: true } away && !_gate.IsVoid(batch.First))
+            if (copy.Rings.Of(batch) is { IsAway: true } away && !_gate.IsVoid(batch.First))
             {
                 throw new GroupHaltedException(batch.First, $"it has commands of {away.Contract.Name}, which needs another build.");
             }
 
-            applier.Log.BeforeEntry = slot =>
+            copy.BeforeEntry = slot =>
             {
                 int index = (int)(slot.Value - batch.First.Value);
                 Inspect(batch, slot, before.Entries[index], after.Entries[index]);
             };
         }
 
-        applier.Apply(replayed, [], new ApplyOutputs());
+        copy.Apply(replayed, [], new ApplyOutputs());
         _gate.Follow();
-        if (applier.Log.StalledReason is not null || applier.Skipped.Overdue is not null)
+        if (copy.StalledReason is not null || copy.Skipped.Overdue is not null)
         {
-            throw new GroupHaltedException(applier.Applied + 1, applier.Log.StalledReason ?? "the snapshot holds a command that was skipped.");
+            throw new GroupHaltedException(copy.Applied + 1, copy.StalledReason ?? "the snapshot holds a command that was skipped.");
         }
     }
 
     private void Inspect(EntryBatch batch, Slot slot, LogEntry logged, LogEntry replayed)
     {
-        if (applier.Skipped.Contains(slot) || _gate.IsVoid(slot))
+        if (copy.Skipped.Contains(slot) || _gate.IsVoid(slot))
         {
             return;
         }
 
         SystemCommand? message = MessageOf(logged);
-        AppliedRing ring = applier.Rings.Of(batch);
+        AppliedRing ring = copy.Rings.Of(batch);
         bool isChanged = IsChanged(ring, logged, message, replayed);
         if (FindDroppedPart(ring, logged, message) is { } dropped)
         {
@@ -142,10 +142,10 @@ internal sealed class ReplayTrial(AppliedRing applier, Slot start, TrialScope sc
         {
             _firstChange = $"slot {slot}, {Describe(logged)}";
             _soleChange = slot;
-            _changedAt = applier.LogTime;
-            _audits = applier.Rings.All.ToDictionary(each => each, each => BeginAudit(each, slot));
+            _changedAt = copy.LogTime;
+            _audits = copy.Rings.All.ToDictionary(each => each, each => BeginAudit(each, slot));
         }
-        else if (isChanged || (SlotText.RunsHandlers(logged) && applier.LogTime - _changedAt > InFlightTicks))
+        else if (isChanged || (SlotText.RunsHandlers(logged) && copy.LogTime - _changedAt > InFlightTicks))
         {
             _soleChange = Slot.None;
         }
@@ -156,7 +156,7 @@ internal sealed class ReplayTrial(AppliedRing applier, Slot start, TrialScope sc
             audit.Note(message, logged.CommandId, slot, Describe(logged));
         }
 
-        string Describe(LogEntry entry) => SlotText.Describe(batch, entry, applier);
+        string Describe(LogEntry entry) => SlotText.Describe(batch, entry, copy.Own);
     }
 
     private static TransactionAudit BeginAudit(AppliedRing ring, Slot slot)
@@ -178,7 +178,7 @@ internal sealed class ReplayTrial(AppliedRing applier, Slot start, TrialScope sc
 
         // The replay would leave that switch's migration out.
         LogEntryKind.Revision => RevisionChange.Decode(logged.Arguments.Span).Kind != RevisionChangeKind.Extend
-            && applier.Rings.All.Any(each => ChangesOf(each).IsAll),
+            && copy.Rings.All.Any(each => ChangesOf(each).IsAll),
 
         // The replay drops what it cannot convert.
         LogEntryKind.Command when replayed.Kind != logged.Kind => true,
@@ -190,12 +190,12 @@ internal sealed class ReplayTrial(AppliedRing applier, Slot start, TrialScope sc
     /// <summary>One entry runs all parts of a transaction that are in this log.</summary>
     private bool ReachesChangedPart(AppliedRing ring, LogEntry entry, SystemCommand? message) =>
         ((HeldBy(ring, entry, message) as Waiter)?.Message ?? message) is BeginTransaction begin
-        && begin.Parts.Skip(1).Any(part => applier.Rings.IsShared && HasChanged(applier.Rings.OfRing(part.Address.Ring)));
+        && begin.Parts.Skip(1).Any(part => copy.Rings.IsShared && HasChanged(copy.Rings.OfRing(part.Address.Ring)));
 
     /// <summary>A part that has run in this entry would now wait for a ring that is dormant.</summary>
     private AppliedRing? FindDroppedPart(AppliedRing ring, LogEntry entry, SystemCommand? message) =>
         ((HeldBy(ring, entry, message) as Waiter)?.Message ?? message) is BeginTransaction begin
-            ? applier.Rings.Hosted.FirstOrDefault(other => other.IsAway && begin.Parts.Any(part => part.Address.Ring == other.Description.Ring))
+            ? copy.Rings.Hosted.FirstOrDefault(other => other.IsAway && begin.Parts.Any(part => part.Address.Ring == other.Description.Ring))
             : null;
 
     private bool HasChanged(AppliedRing? ring) => ring is not null && ChangesOf(ring).IsAny;

@@ -40,7 +40,7 @@ internal sealed class RestingSnapshot(Replica replica, ApplyLoop loop, GroupSnap
         && ((loop.StoppedReason is null && leadership.HasPassedStart(Applied)) || IsBeforeCrash);
 
     /// <summary>A hotfix of the command that crashes could not replay that command's earlier calls.</summary>
-    private bool IsBeforeCrash => loop.QuarantineReason is not null && loop.AppliedRing.IsBetweenBatches;
+    private bool IsBeforeCrash => loop.QuarantineReason is not null && loop.AppliedLog.IsBetweenBatches;
 
     private bool IsOwed => CanSave && _tried < Applied && (replica.Snapshot?.Slot ?? Slot.None) is var saved && saved < loop.LastWork
         && saved < Applied;
@@ -51,7 +51,7 @@ internal sealed class RestingSnapshot(Replica replica, ApplyLoop loop, GroupSnap
     /// <summary>Each slot is tried once: the disk may be full, or a state may not be exportable.</summary>
     public void Take(GroupOutputs outputs)
     {
-        bool mustWait = snapshots.IsUnderWay || !loop.AppliedRing.IsBetweenBatches;
+        bool mustWait = snapshots.IsUnderWay || !loop.AppliedLog.IsBetweenBatches;
         snapshots.TakeNow(outputs);
         _tried = mustWait ? _tried : Applied;
     }

@@ -58,7 +58,7 @@ internal sealed class TrialRunner(Replica replica, ApplyLoop loop, GroupSnapshot
 
     private void Run(RestoredState? state)
     {
-        AppliedRing copy = loop.AppliedRing.CreateScratch();
+        AppliedLog copy = loop.AppliedLog.CreateScratch();
         try
         {
             SnapshotRecovery.Restore(copy, state);
@@ -71,7 +71,7 @@ internal sealed class TrialRunner(Replica replica, ApplyLoop loop, GroupSnapshot
         }
         finally
         {
-            copy.Tables.Release();
+            copy.Own.Tables.Release();
         }
     }
 

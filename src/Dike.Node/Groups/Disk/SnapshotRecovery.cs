@@ -39,14 +39,14 @@ internal static class SnapshotRecovery
     }
 
     /// <summary>Has a new replica go on from that state.</summary>
-    public static void Restore(AppliedRing applier, RestoredState? state)
+    public static void Restore(AppliedLog log, RestoredState? state)
     {
         if (state is not null)
         {
-            applier.Restore(state);
+            log.Restore(state);
 
             // A replica that was found to be wrong only after it had saved this, and died before it heard of it, must hear of it now.
-            applier.Passed.Add(new Checkpoint(state.Slot, state.Chain, state.Tables.Revision.Refusal is null ? state.Hash : null));
+            log.Passed.Add(new Checkpoint(state.Slot, state.Chain, state.Tables.Revision.Refusal is null ? state.Hash : null));
         }
     }
 }

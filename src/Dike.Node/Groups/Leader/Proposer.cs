@@ -148,7 +148,7 @@ internal sealed class Proposer(
         if (_wantsSnapshot)
         {
             _wantsSnapshot = false;
-            Add(LogEntry.TakeSnapshot(applier.Schedule.BytesSince), null, now, outputs);
+            Add(LogEntry.TakeSnapshot(applier.Log.Schedule.BytesSince), null, now, outputs);
         }
 
         CloseBatch(now, outputs);
@@ -379,7 +379,7 @@ internal sealed class Proposer(
 
         if (first != Slot.None)
         {
-            applier.InheritedThrough = Math.Min(applier.InheritedThrough, first.Value - 1);
+            applier.Log.InheritedThrough = Math.Min(applier.Log.InheritedThrough, first.Value - 1);
             _proposedThrough = replica.Last;
             FindPace()?.Spend(_entries.Count);
         }

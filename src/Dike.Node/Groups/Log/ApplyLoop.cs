@@ -9,24 +9,27 @@ using Dike.Paxos;
 namespace Dike.Node.Groups;
 
 /// <summary>
-/// Brings decided batches to the <see cref="AppliedRing"/>, as far as they may be applied: not while a mark is being written, not past a slot that kills the process, not
-/// under a version that this build lacks, and after an unclean start not before it is on disk. What may not be applied waits here; the replica goes on accepting and voting. Owned by the <see cref="LogCore"/>.
+/// Brings decided batches to the <see cref="AppliedLog"/>, as far as they may be applied: not while a mark is being written, not past a slot that
+/// kills the process, not under a version that this build lacks, and after an unclean start not before it is on disk. What may not be applied waits
+/// here; the replica goes on accepting and voting. Owned by the <see cref="LogCore"/>.
 /// </summary>
-internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedRing applier, ApplyGuard guard, DivergenceWatch watch)
+internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appliedLog, ApplyGuard guard, DivergenceWatch watch)
 {
     private readonly Queue<EntryBatch> _waiting = new();
-    private readonly NeededIndexes _indexes = new(applier.Rings);
+    private readonly NeededIndexes _indexes = new(appliedLog.Rings);
     private readonly List<ReplicaId> _silent = [];
-    private Slot _taken = applier.Applied;
+    private Slot _taken = appliedLog.Applied;
     private Slot _refutedAt;
 
-    public AppliedRing AppliedRing => applier;
+    public AppliedLog AppliedLog => appliedLog;
+
+    public AppliedRing AppliedRing => appliedLog.Own;
 
     public StoredLog Log => log;
 
-    public RevisionGate Gate { get; } = new(applier);
+    public RevisionGate Gate { get; } = new(appliedLog);
 
-    public SkipHold Hold { get; } = new(replica, applier);
+    public SkipHold Hold { get; } = new(replica, appliedLog.Own);
 
     /// <summary>Whether nothing is applied after the current batch, because the node stops.</summary>
     public bool IsFrozen { get; set; }
@@ -47,13 +50,13 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedRing appl
     public Slot Taken => _taken;
 
     /// <summary>Why this build applies nothing any more, or null.</summary>
-    public string? StalledReason => applier.Log.StalledReason;
+    public string? StalledReason => appliedLog.StalledReason;
 
     /// <summary>The slot that is not applied because it kills the process, or <see cref="Slot.None"/>.</summary>
     public Slot Quarantined => guard.Quarantined;
 
     /// <inheritdoc cref="ApplyGuard.AccusedSlot"/>
-    public Slot Accused => guard.AccusedSlot > applier.Applied ? guard.AccusedSlot : Slot.None;
+    public Slot Accused => guard.AccusedSlot > appliedLog.Applied ? guard.AccusedSlot : Slot.None;
 
     /// <summary>Whether nothing is applied that is not on disk.</summary>
     public bool AwaitsDisk => guard.AwaitsDisk;
@@ -71,7 +74,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedRing appl
     /// <exception cref="GroupHaltedException">It was found to differ from the others before.</exception>
     public void Start()
     {
-        StopIf(watch.StaysStopped, applier.Applied + 1);
+        StopIf(watch.StaysStopped, appliedLog.Applied + 1);
         Hold.FollowLog();
     }
 
@@ -91,7 +94,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedRing appl
 
         if (BatchCodec.SkippedSlot(batch) is { } skipped)
         {
-            applier.Skipped.Learn(skipped, batch.First, applier.Applied);
+            appliedLog.Skipped.Learn(skipped, batch.First, appliedLog.Applied);
 
             // Whether this replica has executed the slot or never will: until the skip the replicas rightly differ.
             watch.Ignore(skipped, batch.First);
@@ -113,8 +116,8 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedRing appl
     {
         while (_waiting.TryPeek(out EntryBatch? batch) && Admits(batch, outputs) && HasIndexes(batch, outputs))
         {
-            Slot next = applier.Applied + 1;
-            Slot limit = Hold.Limit(guard.Limit(next, applier.Skipped, outputs));
+            Slot next = appliedLog.Applied + 1;
+            Slot limit = Hold.Limit(guard.Limit(next, appliedLog.Skipped, outputs));
             limit = guard.AwaitsDisk && replica.LastOnDisk < limit ? replica.LastOnDisk : limit;
             FollowQuarantine(batch, outputs);
             if (limit < next || outputs.Defer())
@@ -122,9 +125,9 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedRing appl
                 break;
             }
 
-            GroupTelemetry? telemetry = applier.Rings.Of(batch).Telemetry;
+            GroupTelemetry? telemetry = appliedLog.Rings.Of(batch).Telemetry;
             long? start = telemetry?.BeginApply();
-            applier.Apply(Gate.Pass(batch), limit < batch.Last ? limit : batch.Last, applied, outputs);
+            appliedLog.Apply(Gate.Pass(batch), limit < batch.Last ? limit : batch.Last, applied, outputs);
             Gate.Follow();
             telemetry?.EndApply(start);
             if (StalledReason is not null)
@@ -135,7 +138,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedRing appl
                 break;
             }
 
-            if (applier.Skipped.Overdue is { } overdue)
+            if (appliedLog.Skipped.Overdue is { } overdue)
             {
                 throw new GroupHaltedException(
                     overdue.Slot,
@@ -151,7 +154,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedRing appl
             guard.Rest(outputs);
         }
 
-        if (applier.Passed.Count > 0)
+        if (appliedLog.Passed.Count > 0)
         {
             CompareCheckpoints(outputs);
         }
@@ -178,7 +181,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedRing appl
             _waiting.Dequeue();
         }
 
-        applier.Restore(state);
+        appliedLog.Restore(state);
         Gate.Follow(isRestored: true);
         _taken = state.Slot > _taken ? state.Slot : _taken;
         guard.Restored(outputs);
@@ -263,7 +266,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedRing appl
     {
         if (Gate.Admits(batch))
         {
-            return !IsFrozen || !applier.IsBetweenBatches;
+            return !IsFrozen || !appliedLog.IsBetweenBatches;
         }
 
         // The wait may be long, and a crash during it must not be held against a command.
@@ -297,18 +300,18 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedRing appl
         }
         else if (QuarantineReason is null)
         {
-            QuarantineReason = SlotText.Quarantine(applier, batch, guard.Quarantined);
+            QuarantineReason = SlotText.Quarantine(appliedLog.Own, batch, guard.Quarantined);
             outputs.Quarantined = QuarantineReason;
         }
     }
 
     private void EndOf(EntryBatch batch, GroupOutputs outputs)
     {
-        Invariant.Require(_waiting.Peek() == batch && applier.Applied <= batch.Last, $"applied {applier.Applied}, end of {batch}");
-        if (applier.Applied == batch.Last)
+        Invariant.Require(_waiting.Peek() == batch && appliedLog.Applied <= batch.Last, $"applied {appliedLog.Applied}, end of {batch}");
+        if (appliedLog.Applied == batch.Last)
         {
             _waiting.Dequeue();
-            if (applier.Schedule.Passed(batch, applier.Tables.ScheduledRecords))
+            if (appliedLog.Schedule.Passed(batch, appliedLog.Own.Tables.ScheduledRecords))
             {
                 Snapshots?.Take(outputs);
             }
@@ -318,8 +321,8 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedRing appl
     private void CompareCheckpoints(GroupOutputs outputs)
     {
         // A replica that reads a long log again passes many; the others keep no more than so many either, but those with a state hash longer.
-        int old = applier.Passed.Count - DivergenceWatch.Capacity;
-        foreach (Checkpoint checkpoint in applier.Passed.Where((passed, index) => index >= old || passed.StateHash is not null))
+        int old = appliedLog.Passed.Count - DivergenceWatch.Capacity;
+        foreach (Checkpoint checkpoint in appliedLog.Passed.Where((passed, index) => index >= old || passed.StateHash is not null))
         {
             if (watch.Compares(checkpoint.Slot))
             {
@@ -329,27 +332,29 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedRing appl
             }
         }
 
-        applier.Passed.Clear();
+        appliedLog.Passed.Clear();
     }
 
     private void KeepEvidence(Slot compared, GroupOutputs outputs)
     {
-        StateEvidence evidence = applier.Evidence;
+        StateEvidence evidence = appliedLog.Own.Evidence;
         if (outputs.Differences.Count > 0)
         {
-            evidence.Hold(compared);
+            HoldEvidence(compared);
         }
         else if (evidence.Pinned != Slot.None && compared >= evidence.Pinned && watch.AllAgreeOnState(compared))
         {
-            evidence.Release();
+            appliedLog.ForEachEvidence(static each => each.Release());
         }
     }
+
+    private void HoldEvidence(Slot slot) => appliedLog.ForEachEvidence(evidence => evidence.Hold(slot));
 
     private void StopIf(string? reason, Slot slot)
     {
         if (reason is not null)
         {
-            applier.Evidence.Hold(slot);
+            HoldEvidence(slot);
             _refutedAt = watch.IsRefuted ? slot : Slot.None;
             throw new GroupHaltedException(slot, reason) { IsRefuted = watch.IsRefuted, HasDiverged = true };
         }

@@ -94,7 +94,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     /// </summary>
     public void Take(GroupOutputs outputs)
     {
-        bool isEarly = !_applier.Schedule.WasAsked && !Spacing.IsOverdue;
+        bool isEarly = !_applier.Log.Schedule.WasAsked && !Spacing.IsOverdue;
         _isWanted = isEarly && Spacing.IsReached;
         if (isEarly)
         {
@@ -128,7 +128,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         : IsUnderWay ? "Another snapshot is on its way; ask again when it is saved."
         : !_applier.Configuration.IsKnown ? "This replica does not know yet in which configuration its log is."
         : !loop.Gate.HasOwnState ? "This replica waits for a deploy, and gets its snapshots from the other members."
-        : !_applier.IsBetweenBatches ? $"Slot {_applier.Applied} lies within a batch; ask again when the batch is applied."
+        : !_applier.Log.IsBetweenBatches ? $"Slot {_applier.Applied} lies within a batch; ask again when the batch is applied."
         : _applier.Applied <= (replica.Snapshot?.Slot ?? Slot.None) ? $"There is a snapshot of slot {_applier.Applied} already."
         : null;
 
@@ -145,7 +145,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         if (obstacle is null)
         {
             Begin(mayWait: false, outputs);
-            _applier.ReleaseLog(isFinal: true);
+            loop.AppliedLog.ReleaseLog(isFinal: true);
         }
 
         return obstacle;
@@ -195,7 +195,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
             else
             {
                 // One that was fetched was on its way to the store meanwhile, and stands further on.
-                _applier.Passed.Add(checkpoint);
+                _applier.Log.Passed.Add(checkpoint);
                 request.Frozen?.Release();
                 outputs.SnapshotRequests.Add(new DropSnapshot(request.Draft));
             }
@@ -273,7 +273,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         if (_untold is { } own)
         {
             // Others may restore this state one day. A wrong one that gives right answers would show nowhere else. And the next member may write now.
-            _applier.Passed.Add(own);
+            _applier.Log.Passed.Add(own);
             _untold = null;
         }
 

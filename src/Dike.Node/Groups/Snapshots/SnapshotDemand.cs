@@ -31,14 +31,14 @@ internal sealed class SnapshotDemand(Replica replica, GroupSnapshots snapshots, 
 
         bool asksLeader = snapshots.Spacing.Bytes > 0 && proposer.ClusterLevel >= FeatureLevels.AskedLogCuts
             && replica.Leader != ReplicaId.None && replica.Leader != replica.Self.Id;
-        _asks = _dueWhenAsked == applier.Schedule.LastDue ? _asks + 1 : 0;
+        _asks = _dueWhenAsked == applier.Log.Schedule.LastDue ? _asks + 1 : 0;
         if (_asks >= (asksLeader ? AsksForLargeState : 1))
         {
             _dueWhenAsked = null;
             return snapshots.TakeNow(outputs);
         }
 
-        _dueWhenAsked = applier.Schedule.LastDue;
+        _dueWhenAsked = applier.Log.Schedule.LastDue;
         proposer.AddSnapshot();
         if (asksLeader)
         {
@@ -51,7 +51,7 @@ internal sealed class SnapshotDemand(Replica replica, GroupSnapshots snapshots, 
     /// <summary>A follower's node needs the log cut.</summary>
     public void Receive(LogCutAsked asked)
     {
-        if (asked.Applied >= applier.Schedule.LastDue)
+        if (asked.Applied >= applier.Log.Schedule.LastDue)
         {
             proposer.AddSnapshot();
         }

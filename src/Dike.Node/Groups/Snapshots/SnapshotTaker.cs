@@ -39,8 +39,9 @@ internal sealed class SnapshotTaker(Replica replica, ApplyLoop loop, GroupId gro
     public void Begin(bool mayWait)
     {
         Invariant.Require(!IsBusy, $"a snapshot of slot {_writer?.Slot} is being written");
-        _writer = new SnapshotWriter(loop.AppliedRing, group.Value, type.Contract.Name, loop.AppliedRing.Schedule.BytesSince, options.SnapshotBlockBytes);
-        loop.AppliedRing.ReleaseLog();
+        long bytesSinceDue = loop.AppliedLog.Schedule.BytesSince;
+        _writer = new SnapshotWriter(loop.AppliedRing, group.Value, type.Contract.Name, bytesSinceDue, options.SnapshotBlockBytes);
+        loop.AppliedLog.ReleaseLog();
         _feed = new DraftFeed(new DraftHandle(options.SnapshotBlockBytes));
         _turn = new SnapshotTurn(replica.Members, replica.Self.Id, replica.Leader);
         if (!mayWait || _turn.HasCome)

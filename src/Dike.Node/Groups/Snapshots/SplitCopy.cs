@@ -126,14 +126,14 @@ internal sealed class SplitCopy(Replica replica, AppliedRing applier, GroupSnaps
     {
         if (Seal is null)
         {
-            Invariant.Require(applier.IsBetweenBatches, $"a copy begins at slot {applier.Applied}, within a batch");
+            Invariant.Require(applier.Log.IsBetweenBatches, $"a copy begins at slot {applier.Applied}, within a batch");
             _tracker ??= new ChangeTracker(applier);
         }
     }
 
     /// <summary>A copy that is close follows once a tick, so that the children's snapshots do not get a set for each command.</summary>
     private bool IsSetDue() =>
-        applier.IsBetweenBatches && (Seal is not null || !Pace!.IsClose || (_hasTicked && applier.Applied > _tracker!.Since));
+        applier.Log.IsBetweenBatches && (Seal is not null || !Pace!.IsClose || (_hasTicked && applier.Applied > _tracker!.Since));
 
     private void GiveChanges(bool isPauseNear, GroupOutputs outputs)
     {

@@ -47,7 +47,7 @@ internal sealed class ChangeTracker : IDisposable
     /// <summary>Begins the set of the changes since the last cut. The writer of that cut must have ended.</summary>
     public ChangeSetWriter Cut()
     {
-        Invariant.Require(!IsBroken && _applier.IsBetweenBatches, $"a cut at slot {_applier.Applied}, broken: {IsBroken}");
+        Invariant.Require(!IsBroken && _applier.Log.IsBetweenBatches, $"a cut at slot {_applier.Applied}, broken: {IsBroken}");
         Invariant.Require(_writer is not { IsWriting: true }, $"a cut at slot {_applier.Applied} before the set of {Since} is written");
         foreach (ITrackedKind kind in ChangeSetFormat.TrackedKinds)
         {

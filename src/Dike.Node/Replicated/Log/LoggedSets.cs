@@ -8,7 +8,7 @@ namespace Dike.Node.Replicated;
 /// The change sets in the decided log after the applied slot. They bring the migrated state of another build past commands that this build may not
 /// run. The journal holds them like any entry, so after a crash the snapshot and the log give that state again.
 /// </summary>
-internal sealed class LoggedSets(AppliedRing applier)
+internal sealed class LoggedSets(AppliedLog log)
 {
     /// <summary>Small, because a migration is user code, and the replica's votes wait while it runs.</summary>
     private const int SliceBytes = 2 << 10;
@@ -22,7 +22,7 @@ internal sealed class LoggedSets(AppliedRing applier)
 
     public bool HasWork => IsReading || (_complete.Count > 0 && FindNext(new Slot(long.MaxValue)) is not null);
 
-    private ActiveRevision Active => applier.Tables.Revision;
+    private ActiveRevision Active => log.Own.Tables.Revision;
 
     /// <summary>Notes a decided batch, with its change of revision, if it has one.</summary>
     public void Take(EntryBatch batch, RevisionChange? change)
@@ -43,14 +43,14 @@ internal sealed class LoggedSets(AppliedRing applier)
     /// <param name="isRestored">Whether the state was replaced, or a set has ended.</param>
     public void Follow(bool isRestored)
     {
-        Invariant.Require(isRestored || !IsReading, $"slot {applier.Applied} was applied in the middle of a change set");
+        Invariant.Require(isRestored || !IsReading, $"slot {log.Applied} was applied in the middle of a change set");
         _reading = null;
-        while (_complete is [var first, ..] && first[0].To <= applier.Applied)
+        while (_complete is [var first, ..] && first[0].To <= log.Applied)
         {
             _complete.RemoveAt(0);
         }
 
-        if (_open is [var open, ..] && open.To <= applier.Applied)
+        if (_open is [var open, ..] && open.To <= log.Applied)
         {
             _open.Clear();
         }
@@ -61,22 +61,22 @@ internal sealed class LoggedSets(AppliedRing applier)
     public RestoredState? ReadSlice() => ReadSlice(new Slot(long.MaxValue));
 
     /// <summary>For a state that is made anew from a snapshot: applies whole sets where they fit, and yields the batches that are left.</summary>
-    /// <param name="log">Batches that it has taken. The caller applies each before it asks for the next.</param>
+    /// <param name="batches">Batches that it has taken. The caller applies each before it asks for the next.</param>
     /// <param name="through">No set may lead past this slot.</param>
-    public IEnumerable<EntryBatch> Shorten(IEnumerable<EntryBatch> log, Slot through)
+    public IEnumerable<EntryBatch> Shorten(IEnumerable<EntryBatch> batches, Slot through)
     {
-        foreach (EntryBatch batch in log)
+        foreach (EntryBatch batch in batches)
         {
             while (IsReading || FindNext(through) is not null)
             {
                 if (ReadSlice(through) is { } state)
                 {
-                    applier.Restore(state);
+                    log.Restore(state);
                     Follow(isRestored: true);
                 }
             }
 
-            if (batch.Last > applier.Applied)
+            if (batch.Last > log.Applied)
             {
                 yield return batch;
             }
@@ -105,7 +105,7 @@ internal sealed class LoggedSets(AppliedRing applier)
     }
 
     private List<SetPiece>? FindNext(Slot through) => Active is { IsForeign: true, Refusal: null }
-        ? _complete.Find(set => set[0].From <= applier.Applied && applier.Applied < set[0].To && set[0].To <= through)
+        ? _complete.Find(set => set[0].From <= log.Applied && log.Applied < set[0].To && set[0].To <= through)
         : null;
 
     private RestoredState? ReadSlice(Slot through)
@@ -121,7 +121,7 @@ internal sealed class LoggedSets(AppliedRing applier)
         }
         catch (InvalidFrameException fault)
         {
-            Active.Refusal = $"A change set does not fit the state of slot {applier.Applied}: {fault.Message}.";
+            Active.Refusal = $"A change set does not fit the state of slot {log.Applied}: {fault.Message}.";
         }
         catch (DiskFullException shortage)
         {
@@ -135,7 +135,7 @@ internal sealed class LoggedSets(AppliedRing applier)
 
     private (LogSetReader, Queue<ReadOnlyMemory<byte>>) Begin(List<SetPiece> set)
     {
-        Invariant.Require(applier.IsBetweenBatches, $"a change set begins inside the batch of slot {applier.Applied}");
+        Invariant.Require(log.IsBetweenBatches, $"a change set begins inside the batch of slot {log.Applied}");
         var slices = new Queue<ReadOnlyMemory<byte>>();
         foreach (ReadOnlyMemory<byte> bytes in set.Select(piece => piece.Bytes))
         {
@@ -145,6 +145,6 @@ internal sealed class LoggedSets(AppliedRing applier)
             }
         }
 
-        return (new LogSetReader(applier.Tables, applier.Applied), slices);
+        return (new LogSetReader(log.Own.Tables, log.Applied), slices);
     }
 }

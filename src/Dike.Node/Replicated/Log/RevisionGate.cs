@@ -7,7 +7,7 @@ namespace Dike.Node.Replicated;
 /// The rule of deploys: a slot is applied only by code that behaves like the code it was logged under. It looks ahead in the decided log,
 /// because a switch also decides what becomes of the commands since its base.
 /// </summary>
-internal sealed class RevisionGate(AppliedRing applier)
+internal sealed class RevisionGate(AppliedLog log)
 {
     private readonly List<(Slot Slot, RevisionChange Change)> _ahead = [];
 
@@ -15,7 +15,7 @@ internal sealed class RevisionGate(AppliedRing applier)
     private (Slot Slot, RevisionChange Change)? _crossing;
     private Slot _lastStopSign;
 
-    public LoggedSets Sets { get; } = new(applier);
+    public LoggedSets Sets { get; } = new(log);
 
     /// <summary>Whether this build applies the state and all that is decided after it.</summary>
     public bool IsOpen => !Active.IsForeign && (_ahead.Count == 0 || _ahead.TrueForAll(next => IsExtension(next.Change)));
@@ -45,9 +45,9 @@ internal sealed class RevisionGate(AppliedRing applier)
         ?? _ahead.TakeWhile(next => next.Change.Kind == RevisionChangeKind.Extend).Select(next => next.Change.To).LastOrDefault(Active.Current);
 
     /// <summary>Whether no switch and no change of members is decided after the applied slot.</summary>
-    public bool IsUniform => _ahead.TrueForAll(next => next.Change.Kind == RevisionChangeKind.Extend) && _lastStopSign <= applier.Applied;
+    public bool IsUniform => _ahead.TrueForAll(next => next.Change.Kind == RevisionChangeKind.Extend) && _lastStopSign <= log.Applied;
 
-    private ActiveRevision Active => applier.Tables.Revision;
+    private ActiveRevision Active => log.Own.Tables.Revision;
 
     /// <summary>Notes a decided batch, and returns its change, if any.</summary>
     public RevisionChange? Take(EntryBatch batch)
@@ -105,8 +105,8 @@ internal sealed class RevisionGate(AppliedRing applier)
     public void Follow(bool isRestored = false)
     {
         Sets.Follow(isRestored);
-        _crossing = isRestored || _crossing?.Slot <= applier.Applied ? null : _crossing;
-        while (_crossing is null && _ahead is [var first, ..] && first.Slot <= applier.Applied)
+        _crossing = isRestored || _crossing?.Slot <= log.Applied ? null : _crossing;
+        while (_crossing is null && _ahead is [var first, ..] && first.Slot <= log.Applied)
         {
             _ahead.RemoveAt(0);
         }
@@ -115,11 +115,11 @@ internal sealed class RevisionGate(AppliedRing applier)
     private bool IsExtension(RevisionChange change) => change.Kind == RevisionChangeKind.Extend && Active.Build.Applies(change.To);
 
     private bool CanCross(RevisionChange change) =>
-        change.Base == applier.Applied && Active.Build.Continues(change.To) && Active.Refusal is null;
+        change.Base == log.Applied && Active.Build.Continues(change.To) && Active.Refusal is null;
 
     /// <summary>The last switch that decides about the next slot.</summary>
     private (Slot Slot, RevisionChange Change)? FindSwitch() =>
-        _ahead.FindLastIndex(next => next.Change.Kind != RevisionChangeKind.Extend && next.Change.Base <= applier.Applied) is >= 0 and int index
+        _ahead.FindLastIndex(next => next.Change.Kind != RevisionChangeKind.Extend && next.Change.Base <= log.Applied) is >= 0 and int index
             ? _ahead[index]
             : null;
 
@@ -128,7 +128,7 @@ internal sealed class RevisionGate(AppliedRing applier)
         bool isVoid = IsVoid(batch.First);
         Revision writer = _ahead.Where(past => past.Slot < batch.First).Select(past => past.Change.To).LastOrDefault(Needed!);
         LogBatch decoded = BatchCodec.DecodeDecided(batch, []);
-        CallMigration? calls = MigrationOf(applier.Rings.Of(decoded.Header), writer);
+        CallMigration? calls = MigrationOf(log.Rings.Of(decoded.Header), writer);
         var nothing = LogEntry.RaiseLevel(FeatureLevels.Revisions);
         LogEntry[] entries =
         [
@@ -158,7 +158,7 @@ internal sealed class RevisionGate(AppliedRing applier)
     private LogEntry WithUsablePlan(in LogEntry entry, Revision writer) =>
         entry is { Kind: LogEntryKind.Command, Method: TransactionPart.Tag }
         && SystemCommands.Decode(entry.Arguments.Span) is BeginTransaction { Plan: SingleEntry } begin
-        && begin.Parts.Skip(1).Any(part => MigrationOf(applier.Rings.OfRing(part.Address.Ring), writer) is { } calls && !Keeps(calls, part))
+        && begin.Parts.Skip(1).Any(part => MigrationOf(log.Rings.OfRing(part.Address.Ring), writer) is { } calls && !Keeps(calls, part))
             ? entry with { Arguments = CommitPlan.Strip(entry.Arguments.Span).ToArray() }
             : entry;
 }

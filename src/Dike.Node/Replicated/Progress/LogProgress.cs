@@ -21,6 +21,11 @@ internal abstract class LogProgress(SnapshotSchedule schedule, LogConfiguration 
 
     public SnapshotSchedule Schedule => schedule;
 
+    public StateChecks Checks { get; } = new();
+
+    /// <summary>The checkpoints that were passed and not taken yet.</summary>
+    public List<Checkpoint> Passed { get; } = [];
+
     /// <summary>
     /// Slots whose commands count as rejected. Known before they are applied, or the replica that applied one halts.
     /// </summary>

@@ -71,7 +71,8 @@ internal static class OwnerReads
             return new(OwnerFinding.Free);
         }
 
-        AskedKey[] asked = Array.ConvertAll(claim.Keys, key => new AskedKey(key, UniqueLookups.HoldingOf(key, rule, question.Hash, applier.Tables, applier.Expiry, utcTicks)));
+        AskedKey[] asked = Array.ConvertAll(
+            claim.Keys, key => new AskedKey(key, UniqueLookups.HoldingOf(key, rule, question.Hash, applier.Tables, applier.Expiry, utcTicks)));
         return ClaimRules.Find(claim, asked) switch
         {
             ClaimStep.Found { Holders: [] } => new(OwnerFinding.Free),

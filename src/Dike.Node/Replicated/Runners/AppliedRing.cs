@@ -2,14 +2,13 @@ using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using Dike.Node.Diagnostics;
 using Dike.Paxos;
-using Dike.Storage;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
 
 /// <summary>
 /// Owns the replicated state of one group, which depends on the decided log alone, and hands each of its entries to the rules of its kind.
-/// What the rings of a log share is in its <see cref="AppliedLog"/>.
+/// Its <see cref="AppliedLog"/> creates it and drives it.
 /// </summary>
 internal sealed class AppliedRing
 {
@@ -29,45 +28,24 @@ internal sealed class AppliedRing
     private Slot _batch;
     private Slot _numbered;
 
-    /// <param name="description">The group.</param>
-    /// <param name="type">Its machine.</param>
-    /// <param name="self">This process, whose delegates it starts.</param>
-    /// <param name="checkpointEvery">Every how many slots the replicas compare what the log came to.</param>
-    /// <param name="schedule">When snapshots are due.</param>
-    /// <param name="founding">The first configuration; unknown to a newcomer that was invited into a later one.</param>
-    /// <param name="notes">Told of each handler that runs.</param>
+    /// <summary>Only the <see cref="LogRings"/> of a log create rings.</summary>
     public AppliedRing(
-        GroupDescription description,
-        MachineType type,
-        Holder self,
-        int checkpointEvery = 1_024,
-        SnapshotSchedule? schedule = null,
-        LogConfiguration founding = default,
-        IHandlerNotes? notes = null)
+        LogProgress log, LogRings rings, GroupDescription description, HostedRing? ring, RecordTable tables, Holder self, IHandlerNotes? notes)
     {
-        _notes = notes;
-        _description = description;
-        _type = type;
-        _self = self;
-        Log = new AppliedLog(this, checkpointEvery, schedule ?? new SnapshotSchedule(int.MaxValue, long.MaxValue), founding);
-        Adopt(RecordTable.Of(type, description.Group.Value));
-    }
-
-    private AppliedRing(AppliedRing host, HostedRing ring, MachineType type)
-    {
-        _notes = host._notes;
-        _description = host._description with { Group = new GroupId(ring.Group), Ring = ring.Name };
-        _type = type;
-        _self = host._self;
+        Log = log;
+        Rings = rings;
         Ring = ring;
-        Log = host.Log;
-        Adopt(new RecordTable(type));
+        _description = description;
+        _type = tables.Type;
+        _self = self;
+        _notes = notes;
+        Adopt(tables);
     }
 
-    public AppliedLog Log { get; }
+    public LogProgress Log { get; }
 
     /// <inheritdoc cref="LogRings"/>
-    public LogRings Rings => Log.Rings;
+    public LogRings Rings { get; }
 
     /// <summary>Null unless another group's log hosts this one.</summary>
     public HostedRing? Ring { get; }
@@ -84,9 +62,6 @@ internal sealed class AppliedRing
     /// <inheritdoc cref="LogProgress.Applied"/>
     public Slot Applied => Log.Applied;
 
-    /// <inheritdoc cref="LogProgress.IsBetweenBatches"/>
-    public bool IsBetweenBatches => Log.IsBetweenBatches;
-
     /// <inheritdoc cref="LogProgress.LogTime"/>
     public long LogTime => Log.LogTime;
 
@@ -101,8 +76,6 @@ internal sealed class AppliedRing
     public LogConfiguration Configuration => Log.Configuration;
 
     public LogBreaks Breaks { get; private set; }
-
-    public SnapshotSchedule Schedule => Log.Schedule;
 
     public RecordTable Tables => _tables;
 
@@ -163,45 +136,22 @@ internal sealed class AppliedRing
 
     public KeepingCommands Keepers { get; } = new();
 
-    public StateChecks Checks => Log.Checks;
-
-    public StateEvidence Evidence => field ??= new(this);
+    public StateEvidence Evidence { get; private set; }
 
     /// <inheritdoc cref="LogProgress.Skipped"/>
     public SkippedSlots Skipped => Log.Skipped;
 
-    /// <inheritdoc cref="AppliedLog.Passed"/>
-    public List<Checkpoint> Passed => Log.Passed;
-
-    /// <inheritdoc cref="LogProgress.InheritedThrough"/>
-    public long InheritedThrough { get => Log.InheritedThrough; set => Log.InheritedThrough = value; }
-
     /// <summary>Takes the unique values whose claims may no longer be needed, while a leader releases them. Not replicated.</summary>
     public List<UniqueValue>? LostValues { get; set; }
 
-    /// <summary>An empty applier of the same group, for a dry run. It is the holder of no request.</summary>
-    public AppliedRing CreateScratch() => new(_description, _type, self: default, notes: _notes) { InheritedThrough = long.MaxValue };
-
-    /// <summary>For <see cref="LogRings"/>.</summary>
-    public AppliedRing CreateHosted(HostedRing ring, MachineType type) => new(this, ring, type);
-
     /// <summary>Whether this replica runs the delegates of the entry that is being applied.</summary>
-    public bool Holds(Holder holder) => holder == _self && Applied.Value >= InheritedThrough;
-
-    /// <summary>Applies one decided batch. What commands came to is added to <paramref name="applied"/>, in slot order.</summary>
-    /// <exception cref="GroupHaltedException">This replica cannot apply the log any further.</exception>
-    public void Apply(EntryBatch batch, List<AppliedCommand> applied, ApplyOutputs outputs) => Apply(batch, batch.Last, applied, outputs);
-
-    /// <summary>Applies a batch through a slot of it, at first or further. Ends earlier where this build lacks the active version; see <see cref="ActiveVersion.StalledReason"/>.</summary>
-    /// <exception cref="GroupHaltedException">This replica cannot apply the log any further.</exception>
-    public void Apply(EntryBatch batch, Slot through, List<AppliedCommand> applied, ApplyOutputs outputs) =>
-        Log.Apply(batch, through, applied, outputs);
+    public bool Holds(Holder holder) => holder == _self && Applied.Value >= Log.InheritedThrough;
 
     /// <summary>
     /// Lets the entry that is being applied work on this ring, which may be another one than that of its batch. It may be called again.
     /// </summary>
     /// <returns>The occasion with this ring's version, settings, indexes and limit on timers, and with the seed of the batch.</returns>
-    public Occasion Join(in Occasion at) => Log.Join(this, at);
+    public Occasion Join(in Occasion at) => Rings.Batch.Join(this, at);
 
     /// <inheritdoc cref="RecordKinds.Hash"/>
     public UInt128 ComputeHash() => RecordKinds.Hash(_tables, LogTime);
@@ -245,23 +195,15 @@ internal sealed class AppliedRing
     public bool IsGone(string key, long utcTicks) => Expiry?.IsGone(key, utcTicks) == true;
 
     /// <inheritdoc cref="UndoPoints.ReleaseLog"/>
-    public void ReleaseLog(bool isFinal = false)
-    {
-        foreach (AppliedRing ring in Rings.All)
-        {
-            ring._runner.Points.ReleaseLog(isFinal);
-        }
-    }
-
-    /// <inheritdoc cref="AppliedLog.Restore"/>
-    public void Restore(RestoredState state) => Log.Restore(state);
+    public void ReleaseUndoPoints(bool isFinal) => _runner.Points.ReleaseLog(isFinal);
 
     /// <summary>Starts over from other tables. Whoever owns the former ones releases them.</summary>
-    [MemberNotNull(nameof(Version), nameof(Breaks), nameof(_tables))]
+    [MemberNotNull(nameof(Version), nameof(Breaks), nameof(Evidence), nameof(_tables))]
     [MemberNotNull(nameof(_runner), nameof(Commands), nameof(TransactionRunner), nameof(_evictor))]
     public void Adopt(RecordTable tables)
     {
-        Evidence.Release();
+        Evidence?.Release();
+        Evidence = new StateEvidence(_type, tables.States, Log);
         _batch = Slot.None;
         _numbered = Slot.None;
         Version = new ActiveVersion(_type.Contract);
@@ -332,7 +274,7 @@ internal sealed class AppliedRing
                 if (Version.Raise(entry.VersionBefore, entry.Version, slot))
                 {
                     // A quiet group would need the code of the old version for as long as it keeps its log.
-                    Schedule.Ask(0);
+                    Log.Schedule.Ask(0);
                 }
 
                 return true;

@@ -187,7 +187,8 @@ internal static class SnapshotLoader
 
     private static (LogConfiguration Configuration, long LogTime, long BytesSinceDue) ReadHeader(ReadOnlySpan<byte> item, SnapshotInfo info, int group, MachineType type)
     {
-        (int itsGroup, long slot, ConfigurationId configuration, byte[] list, string machine, long logTime, long bytesSinceDue) = ContentHeader.Read(item);
+        (int itsGroup, long slot, ConfigurationId configuration, byte[] list, string machine, long logTime, long bytesSinceDue) =
+            ContentHeader.Read(item);
         string? fault = MemberFormat.TryRead(list, out ImmutableArray<Member> members);
         fault ??= itsGroup != group ? $"it is of group {itsGroup}, expected {group}"
             : machine != type.Contract.Name ? $"it is of machine {machine}, expected {type.Contract.Name}"

@@ -77,7 +77,7 @@ internal sealed class Comparisons(NodePlaces places, int self, List<PeerOutbox> 
     /// <summary>Answers another member's question if this replica has applied the slot; otherwise it will ask again.</summary>
     public void Reply(int member, StateCheckQuestion question, GroupHost? host)
     {
-        if (host is { IsHalted: false } && host.Core.AppliedRing.Checks.Find(question.CheckId) is { } found)
+        if (host is { IsHalted: false } && host.Core.AppliedRing.Log.Checks.Find(question.CheckId) is { } found)
         {
             var answer = new StateCheckAnswer(question.Group, question.CheckId, found.Slot, found.StateHash);
             outboxes[member].Send(FrameKind.StateCheck, answer.Write);

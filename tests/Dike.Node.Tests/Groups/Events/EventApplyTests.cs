@@ -141,11 +141,11 @@ public sealed class EventApplyTests
         Assert.Equal("ba", Keys);
     }
 
-    private static AppliedRing Make() => new(
+    private static AppliedRing Make() => new AppliedLog(
         new GroupDescription(new GroupId(1), "criers", 0, [new GroupMember(new ReplicaId(1), 1, "node-1")], new ReplicaId(1)),
         new MachineType<Crier>(),
         Self,
-        founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node", 5)]));
+        founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node", 5)])).Own;
 
     private TransactionStep Cry(string key) => new(_applier.Contract.Methods.Single(one => one.Name == "Cry").Tag, key, default);
 
@@ -166,7 +166,7 @@ public sealed class EventApplyTests
     {
         byte[] payload = BatchCodec.Encode(new BatchHeader(1, _time, 42, TimeSpan.TicksPerHour, 9), [entry]);
         _log.Write(payload);
-        _applier.Apply(new EntryBatch(_applier.Applied + 1, 1, EntryKind.Commands, payload), _applied, new GroupOutputs());
+        _applier.AppliedLog.Apply(new EntryBatch(_applier.Applied + 1, 1, EntryKind.Commands, payload), _applied, new GroupOutputs());
     }
 
     private byte[] Reload()
@@ -176,7 +176,7 @@ public sealed class EventApplyTests
         writer.Continue(int.MaxValue);
         (SnapshotInfo info, byte[] bytes) = (writer.End(), [.. writer.TakeBlocks().SelectMany(block => block.Bytes.ToArray())]);
         _applier = Make();
-        _applier.Restore(SnapshotLoader.Load(RestoreEquivalenceTests.Content(info, bytes), 1, _applier.Type));
+        _applier.AppliedLog.Restore(SnapshotLoader.Load(RestoreEquivalenceTests.Content(info, bytes), 1, _applier.Type));
         Assert.Equal(hash, _applier.ComputeHash());
         return bytes;
     }

@@ -298,11 +298,11 @@ public sealed class OutboxApplyTests
         Assert.Equal((4, 0), (_applier.Timers.Schedules, Table.Effects.Count));
     }
 
-    private static AppliedRing Make() => new(
+    private static AppliedRing Make() => new AppliedLog(
         new GroupDescription(new GroupId(1), "boxes", 0, [new GroupMember(new ReplicaId(1), 1, "node-1")], new ReplicaId(1)),
         new MachineType<Postbox>(),
         Self,
-        founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node", 5)]));
+        founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node", 5)])).Own;
 
     private TransactionStep Step(string method, int number, string key = "key") =>
         new(_applier.Contract.Methods.Single(one => one.Name == method).Tag, key, BitConverter.GetBytes(number));
@@ -341,7 +341,7 @@ public sealed class OutboxApplyTests
     {
         byte[] payload = BatchCodec.Encode(new BatchHeader(1, _time, 42, TimeSpan.TicksPerHour, 9), entries);
         _log.Write(payload);
-        _applier.Apply(new EntryBatch(_applier.Applied + 1, entries.Length, EntryKind.Commands, payload), _applied, new GroupOutputs());
+        _applier.AppliedLog.Apply(new EntryBatch(_applier.Applied + 1, entries.Length, EntryKind.Commands, payload), _applied, new GroupOutputs());
     }
 
     private byte[] Reload()
@@ -351,7 +351,7 @@ public sealed class OutboxApplyTests
         writer.Continue(int.MaxValue);
         (SnapshotInfo info, byte[] bytes) = (writer.End(), [.. writer.TakeBlocks().SelectMany(block => block.Bytes.ToArray())]);
         _applier = Make();
-        _applier.Restore(SnapshotLoader.Load(RestoreEquivalenceTests.Content(info, bytes), 1, _applier.Type));
+        _applier.AppliedLog.Restore(SnapshotLoader.Load(RestoreEquivalenceTests.Content(info, bytes), 1, _applier.Type));
         Assert.Equal(hash, _applier.ComputeHash());
         return bytes;
     }

@@ -51,8 +51,8 @@ public sealed class ColdSnapshotTests
             }
 
             RestoredState loaded = SnapshotLoader.Load(ContentOf(writer), 1, _type);
-            var restored = new AppliedRing(_applier.Description, _type, default);
-            restored.Restore(loaded);
+            var restored = new AppliedLog(_applier.Description, _type, default).Own;
+            restored.AppliedLog.Restore(loaded);
 
             Assert.Equal(keys, restored.States.Keys, StringComparer.Ordinal);
             Assert.Equal((hash, hash), (loaded.Hash, restored.ComputeHash()));

@@ -71,14 +71,14 @@ public sealed class EvictionTests
     {
         Add("key", Fragile.Refused);
         RestoredState loaded = SnapshotLoader.Load(RestoreEquivalenceTests.Write(AppliedRing, 1), 1, _type);
-        var restored = new AppliedRing(AppliedRing.Description, _type, default);
-        restored.Restore(loaded);
+        var restored = new AppliedLog(AppliedRing.Description, _type, default).Own;
+        restored.AppliedLog.Restore(loaded);
 
         Assert.Equal(AppliedRing.ComputeHash(), restored.ComputeHash());
         Assert.Equal(CallStatus.Failed, restored.Query(Call("key", 0, isQuery: true)).Status);
         var batch = BatchCodec.Encode(new BatchHeader(1, 0, 0, long.MaxValue, 0), [LogEntry.Command(Call("key", 1), default)]);
         string error = Assert.Throws<GroupHaltedException>(
-            () => restored.Apply(new(restored.Applied + 1, 1, Dike.Paxos.EntryKind.Commands, batch), [], new GroupOutputs())).Message;
+            () => restored.AppliedLog.Apply(new(restored.Applied + 1, 1, Dike.Paxos.EntryKind.Commands, batch), [], new GroupOutputs())).Message;
         Assert.Contains("'key' cannot be imported", error, StringComparison.Ordinal);
     }
 

@@ -214,11 +214,11 @@ public sealed class LargeKeyTests
 
     private static SnapshotWriter Begin(AppliedRing applier, int blockBytes = 64) => new(applier, 1, applier.Contract.Name, 0, blockBytes);
 
-    private static AppliedRing ApplierOf(MachineType type) => new(
+    private static AppliedRing ApplierOf(MachineType type) => new AppliedLog(
         new GroupDescription(new GroupId(1), "ring", 0, [new GroupMember(new ReplicaId(1), 1, "node")], new ReplicaId(1)),
         type,
         new Holder(1, 1),
-        founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node", 5)]));
+        founding: new(ConfigurationId.First, [new Member(new ReplicaId(1), 1, "node", 5)])).Own;
 
     /// <summary>A turn may begin a step just before its budget ends.</summary>
     private static void WriteInTurns(SnapshotWriter writer)
@@ -328,7 +328,7 @@ public sealed class LargeKeyTests
         Slot slot = _whole.Applied + 1;
         var header = new BatchHeader(1, slot.Value, 42, long.MaxValue, 1 << 20);
         var batch = new EntryBatch(slot, 1, EntryKind.Commands, BatchCodec.Encode(header, [entry]));
-        _stepped.Apply(batch, [], new GroupOutputs());
-        _whole.Apply(batch, [], new GroupOutputs());
+        _stepped.AppliedLog.Apply(batch, [], new GroupOutputs());
+        _whole.AppliedLog.Apply(batch, [], new GroupOutputs());
     }
 }

@@ -46,7 +46,7 @@ public sealed class RestoreEquivalenceTests
                 SnapshotContent content = Write(whole, 1);
                 RestoredState state = SnapshotLoader.Load(content, 1, Machine(isShared));
                 Assert.Equal(whole.ComputeHash(), state.Hash);
-                restored.Restore(state);
+                restored.AppliedLog.Restore(state);
                 Assert.Equal(Describe(whole), Describe(restored));
                 Assert.Equal(content.Info, Write(restored, int.MaxValue).Info);
                 foreach (Step step in steps.Skip(cut + 1).Concat(steps))
@@ -77,7 +77,7 @@ public sealed class RestoreEquivalenceTests
 
                 SnapshotInfo atOnce = Write(applier, int.MaxValue).Info;
                 Checkpoint checkpoint = CheckpointOf(applier);
-                var writer = new SnapshotWriter(applier, 1, "Ledger", applier.Schedule.BytesSince, BlockBytes);
+                var writer = new SnapshotWriter(applier, 1, "Ledger", applier.Log.Schedule.BytesSince, BlockBytes);
                 foreach (Step step in during)
                 {
                     Apply(applier, log, step);
@@ -204,7 +204,7 @@ public sealed class RestoreEquivalenceTests
 
     internal static SnapshotContent Write(AppliedRing applier, int budget)
     {
-        var writer = new SnapshotWriter(applier, 1, applier.Tables.Type.Contract.Name, applier.Schedule.BytesSince, BlockBytes);
+        var writer = new SnapshotWriter(applier, 1, applier.Tables.Type.Contract.Name, applier.Log.Schedule.BytesSince, BlockBytes);
         writer.Continue(budget);
         while (!writer.IsDone)
         {
@@ -221,7 +221,7 @@ public sealed class RestoreEquivalenceTests
 
     private static string Describe(AppliedRing applier) =>
         $"{applier.Applied} {applier.LogTime} {applier.Version.Number} {applier.Chain.Value:x32} {applier.ComputeHash():x32} "
-        + $"{applier.Schedule.BytesSince} {applier.Sessions.Horizon}";
+        + $"{applier.Log.Schedule.BytesSince} {applier.Sessions.Horizon}";
 
     private static void Apply(AppliedRing applier, Log log, Step step)
     {
@@ -234,13 +234,18 @@ public sealed class RestoreEquivalenceTests
     private static string Apply(AppliedRing applier, EntryBatch batch)
     {
         var applied = new List<AppliedCommand>();
-        applier.Apply(batch, applied, new GroupOutputs());
-        return $"{applier.Schedule.Passed(batch)} " + string.Join(';', applied.Select(command =>
+        applier.AppliedLog.Apply(batch, applied, new GroupOutputs());
+        return $"{applier.Log.Schedule.Passed(batch)} " + string.Join(';', applied.Select(command =>
             $"{command.Admission} {command.Result?.Status} {command.Result?.Slot} {command.Result?.Code} {Convert.ToHexString((command.Result?.Value ?? default).Span)}"));
     }
 
-    private static AppliedRing Make(bool isShared) =>
-        new(new GroupDescription(new GroupId(1), "ledger", 7, [], new ReplicaId(1)), Machine(isShared), Self, 8, new SnapshotSchedule(int.MaxValue, long.MaxValue), Founding);
+    private static AppliedRing Make(bool isShared) => new AppliedLog(
+        new GroupDescription(new GroupId(1), "ledger", 7, [], new ReplicaId(1)),
+        Machine(isShared),
+        Self,
+        8,
+        new SnapshotSchedule(int.MaxValue, long.MaxValue),
+        Founding).Own;
 
     private static MachineType Machine(bool isShared) => isShared ? new MachineType<SharedLedger>() : new MachineType<Ledger>();
 
@@ -269,7 +274,7 @@ public sealed class RestoreEquivalenceTests
             if (step.IsLongAfter)
             {
                 // Two leaders have asked for one, and only the first may get it.
-                long bytes = applier.Schedule.BytesSince;
+                long bytes = applier.Log.Schedule.BytesSince;
                 yield return Batch(LogEntry.TakeSnapshot(bytes));
                 yield return Batch(LogEntry.TakeSnapshot(bytes));
             }

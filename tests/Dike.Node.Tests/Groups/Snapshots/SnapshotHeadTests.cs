@@ -42,8 +42,8 @@ public sealed class SnapshotHeadTests
     {
         Assert.Null(Fetch(page => page));
         var saved = (SavedSnapshot)new SaveSnapshot(_draft, _head, [], _inMemory).Run(Group, _files)!;
-        var restored = new AppliedRing(_source.Description, _inMemory, default);
-        restored.Restore(saved.State!);
+        var restored = new AppliedLog(_source.Description, _inMemory, default).Own;
+        restored.AppliedLog.Restore(saved.State!);
 
         Assert.Equal((saved.State!.Hash, saved.State.Hash), (_source.ComputeHash(), restored.ComputeHash()));
         GoldenFile.Matches(

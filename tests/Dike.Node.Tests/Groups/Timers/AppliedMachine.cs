@@ -16,10 +16,10 @@ internal sealed class AppliedMachine<T>
 
     public AppliedMachine(int level = FeatureLevels.Newest) => Apply(LogEntry.RaiseLevel(level));
 
-    public AppliedRing AppliedRing { get; } = new(
+    public AppliedRing AppliedRing { get; } = new AppliedLog(
         new GroupDescription(new GroupId(1), "ring", 0, [new GroupMember(new ReplicaId(1), 1, "node-1")], new ReplicaId(1)),
         new MachineType<T>(),
-        Self);
+        Self).Own;
 
     public DateTimeOffset Now { get; set; } = DateTimeOffset.UnixEpoch;
 
@@ -56,7 +56,8 @@ internal sealed class AppliedMachine<T>
         {
             Secret = AppliedRing.Tables.Level >= FeatureLevels.KeyedIds ? new IdSecret(7) : null,
         };
-        AppliedRing.Apply(new EntryBatch(AppliedRing.Applied + 1, 1, EntryKind.Commands, BatchCodec.Encode(header, [entry])), _applied, new GroupOutputs());
+        AppliedRing.AppliedLog.Apply(
+            new EntryBatch(AppliedRing.Applied + 1, 1, EntryKind.Commands, BatchCodec.Encode(header, [entry])), _applied, new GroupOutputs());
         return _applied.LastOrDefault().Result;
     }
 }

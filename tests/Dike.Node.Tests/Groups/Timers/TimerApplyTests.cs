@@ -109,10 +109,10 @@ public sealed class TimerApplyTests
         Assert.Equal(inOrder, timers.DueAt(5));
     }
 
-    private static AppliedRing CreateApplier() => new(
+    private static AppliedRing CreateApplier() => new AppliedLog(
         new GroupDescription(new GroupId(1), "ledger", 0, [new GroupMember(new ReplicaId(1), 1, "node-1")], new ReplicaId(1)),
         new MachineType<Ledger>(),
-        Self);
+        Self).Own;
 
     private Ledger State() => (Ledger)_applier.States.Find("somekey")!;
 
@@ -128,6 +128,7 @@ public sealed class TimerApplyTests
     private void Apply(long seconds, LogEntry entry)
     {
         var header = new BatchHeader(3, Start + TimeSpan.FromSeconds(seconds).Ticks, 42, TimeSpan.FromHours(1).Ticks, 9);
-        _applier.Apply(new EntryBatch(_applier.Applied + 1, 1, EntryKind.Commands, BatchCodec.Encode(header, [entry])), _applied, _outputs);
+        _applier.AppliedLog.Apply(
+            new EntryBatch(_applier.Applied + 1, 1, EntryKind.Commands, BatchCodec.Encode(header, [entry])), _applied, _outputs);
     }
 }

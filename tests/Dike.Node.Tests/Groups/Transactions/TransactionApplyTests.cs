@@ -304,7 +304,9 @@ public sealed class TransactionApplyTests
         byte[] payload = BatchCodec.Encode(new BatchHeader(3, Start, 42, 1, 3), [.. all.Select(message => LogEntry.OfLeader(message, Self))]);
 
         GoldenFile.Matches("Transactions/Messages.hex", payload);
-        Assert.Equal(all.Select(message => message.Encode().ToArray()), BatchCodec.Decode(payload).Entries.Select(entry => SystemCommands.Decode(entry.Arguments.Span).Encode().ToArray()));
+        Assert.Equal(
+            all.Select(message => message.Encode().ToArray()),
+            BatchCodec.Decode(payload).Entries.Select(entry => SystemCommands.Decode(entry.Arguments.Span).Encode().ToArray()));
     }
 
     /// <summary>Others may have had the stack for it, so it is no vote.</summary>
@@ -316,8 +318,11 @@ public sealed class TransactionApplyTests
     public void Apply_AMessageOfAnotherBuild_Halts() =>
         Assert.Contains("kind 99", Assert.Throws<GroupHaltedException>(() => Apply(LogEntry.OfLeader(Self, new byte[] { 99 }))).Message, StringComparison.Ordinal);
 
-    private static AppliedRing Make(MachineType type) => new(
-        new GroupDescription(new GroupId(1), "ledger", 0, [], new ReplicaId(1)), type, Self, founding: new LogConfiguration(new ConfigurationId(1), [new Member(new ReplicaId(1), 1, "node-1", 100)]));
+    private static AppliedRing Make(MachineType type) => new AppliedLog(
+        new GroupDescription(new GroupId(1), "ledger", 0, [], new ReplicaId(1)),
+        type,
+        Self,
+        founding: new LogConfiguration(new ConfigurationId(1), [new Member(new ReplicaId(1), 1, "node-1", 100)])).Own;
 
     private static PreparePart Part(TransactionId id, params TransactionStep[] steps) => new(id, id with { Slot = 0 }, new CommandId(1, 2, 3), AddressOf("9a"), [.. steps]);
 
@@ -337,7 +342,7 @@ public sealed class TransactionApplyTests
         RestoredState state = Load(new SnapshotWriter(_applier, 1, type.Contract.Name, 0, 1 << 20), type);
         Assert.Equal(_applier.ComputeHash(), state.Hash);
         _applier = Make(type);
-        _applier.Restore(state);
+        _applier.AppliedLog.Restore(state);
     }
 
     /// <summary>A committed and a prepared transaction, a command and a part that wait, and a tombstone.</summary>
@@ -369,7 +374,8 @@ public sealed class TransactionApplyTests
     private StoredResult Apply(LogEntry entry)
     {
         var header = new BatchHeader(_applier.Contract.Version, Start + _passed.Ticks, 42, TimeSpan.FromHours(1).Ticks, 3);
-        _applier.Apply(new EntryBatch(_applier.Applied + 1, 1, EntryKind.Commands, BatchCodec.Encode(header, [entry])), _applied, _outputs);
+        _applier.AppliedLog.Apply(
+            new EntryBatch(_applier.Applied + 1, 1, EntryKind.Commands, BatchCodec.Encode(header, [entry])), _applied, _outputs);
         return _applied[^1].Result!;
     }
 }

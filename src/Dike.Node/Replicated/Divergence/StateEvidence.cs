@@ -8,7 +8,7 @@ namespace Dike.Node.Replicated;
 /// Answers <see cref="ReadEvidence"/>. A diverged replica halts while the others continue, so from a state check or a known difference on,
 /// each key's state is saved before its next change. Nothing replicated depends on it, and no failed export leaves it.
 /// </summary>
-internal sealed class StateEvidence(AppliedRing applier)
+internal sealed class StateEvidence(MachineType type, StateTable states, LogProgress log)
 {
     /// <summary>No more keys are saved beyond this.</summary>
     public const int MaxSavedBytes = 4 << 20;
@@ -31,9 +31,6 @@ internal sealed class StateEvidence(AppliedRing applier)
     /// <summary>Whether members are known to differ.</summary>
     public bool IsHeld { get; private set; }
 
-    /// <summary>The hash of a shared log does not tell which ring differs, so all follow that of the log's own group.</summary>
-    private IEnumerable<StateEvidence> Hosted => applier.Ring is null ? applier.Rings.Hosted.Select(ring => ring.Evidence) : [];
-
     private bool IsSaving => _saved is not null && _savedBytes < MaxSavedBytes;
 
     /// <summary>Keeps the current state, which is that of <paramref name="slot"/>, unless an earlier one is held.</summary>
@@ -43,8 +40,7 @@ internal sealed class StateEvidence(AppliedRing applier)
         {
             Release();
             (Pinned, _saved) = (slot, new(StringComparer.Ordinal));
-            applier.States.Changing += Save;
-            Array.ForEach([.. Hosted], ring => ring.Pin(slot));
+            states.Changing += Save;
         }
     }
 
@@ -53,22 +49,20 @@ internal sealed class StateEvidence(AppliedRing applier)
     {
         if (Pinned < slot)
         {
-            Pin(applier.Applied);
+            Pin(log.Applied);
         }
 
         IsHeld = true;
-        Array.ForEach([.. Hosted], ring => ring.Hold(slot));
     }
 
     public void Release()
     {
         if (_saved is not null)
         {
-            applier.States.Changing -= Save;
+            states.Changing -= Save;
         }
 
         (Pinned, IsHeld, _saved, _savedBytes, _sending) = (Slot.None, false, null, 0, default);
-        Array.ForEach([.. Hosted], ring => ring.Release());
     }
 
     /// <summary>The value of the answer, in about <paramref name="maxBytes"/>.</summary>
@@ -83,7 +77,7 @@ internal sealed class StateEvidence(AppliedRing applier)
         {
             _sending = (key, Payloads.Encode(writer =>
             {
-                writer.String(applier.Type.Schema.Text);
+                writer.String(type.Schema.Text);
                 writer.Bytes(Bounded(Find(key).State).Span);
             }));
         }
@@ -102,7 +96,7 @@ internal sealed class StateEvidence(AppliedRing applier)
     private KeyHashPage ReadPage(string first, int maxBytes)
     {
         IEnumerable<string> saved = _saved?.Keys.SkipWhile(key => string.CompareOrdinal(key, first) < 0) ?? [];
-        string[] keys = [.. applier.States.KeysFrom(first).Take(PageKeys + 1).Union(saved.Take(PageKeys + 1)).Order(StringComparer.Ordinal)];
+        string[] keys = [.. states.KeysFrom(first).Take(PageKeys + 1).Union(saved.Take(PageKeys + 1)).Order(StringComparer.Ordinal)];
         List<KeyHash> page = [];
         for (long exported = 0; page.Count < Math.Min(keys.Length, PageKeys) && maxBytes > 0 && exported < PageExportBytes;)
         {
@@ -117,7 +111,7 @@ internal sealed class StateEvidence(AppliedRing applier)
 
     private void Save(string key)
     {
-        if (!IsHeld && applier.Applied.Value - Pinned.Value > CheckSlots)
+        if (!IsHeld && log.Applied.Value - Pinned.Value > CheckSlots)
         {
             Release();
         }
@@ -132,20 +126,20 @@ internal sealed class StateEvidence(AppliedRing applier)
     /// <summary>The state is valid until the next export.</summary>
     private (KeyHash Hash, ReadOnlyMemory<byte> State) Find(string key) => _saved?.ContainsKey(key) == true ? _saved[key] : Export(key);
 
-    private KeyHash Absent(string key) => new(key, KeyHash.Absent, (IsSaving ? Pinned : applier.Applied).Value, applier.Applied.Value);
+    private KeyHash Absent(string key) => new(key, KeyHash.Absent, (IsSaving ? Pinned : log.Applied).Value, log.Applied.Value);
 
     private (KeyHash Hash, ReadOnlyMemory<byte> State) Export(string key)
     {
         KeyHash hash = Absent(key);
         try
         {
-            if (!applier.States.Contains(key))
+            if (!states.Contains(key))
             {
                 return (hash, default);
             }
 
-            ReadOnlyMemory<byte> state = applier.States.TryExportRecord(key, out KeyRecord record, out _) ? record.Bytes : default;
-            return (hash with { Hash = KeyHash.Of(state.Span), From = applier.States.KeepsRecords ? record.Changed : hash.From }, state);
+            ReadOnlyMemory<byte> state = states.TryExportRecord(key, out KeyRecord record, out _) ? record.Bytes : default;
+            return (hash with { Hash = KeyHash.Of(state.Span), From = states.KeepsRecords ? record.Changed : hash.From }, state);
         }
         catch (Exception failure) when (HandlerFailure.IsOfTheProcess(failure))
         {

@@ -6,31 +6,45 @@ using Dike.Wire;
 namespace Dike.Node.Replicated;
 
 /// <summary>
-/// Turns decided batches into state: in slot order, every slot once, without gaps. It keeps what all rings of a log share, applies the entries
-/// that are about the log, and hands the others to the <see cref="AppliedRing"/> of their ring.
+/// Turns decided batches into state: in slot order, every slot once, without gaps. It owns the rings of a log, applies the entries that are
+/// about the log, and hands the others to the <see cref="AppliedRing"/> of their ring.
 /// </summary>
-/// <param name="own">The applier of the log's own group.</param>
-/// <param name="checkpointEvery">Every how many slots the replicas compare what the log came to.</param>
-/// <param name="schedule">When snapshots are due.</param>
-/// <param name="founding">The first configuration; unknown to a newcomer that was invited into a later one.</param>
-internal sealed class AppliedLog(AppliedRing own, int checkpointEvery, SnapshotSchedule schedule, LogConfiguration founding)
-    : LogProgress(schedule, founding)
+internal sealed class AppliedLog : LogProgress
 {
-    private readonly LogConfiguration _founding = founding;
-
-    // The rings that the current batch has reached, and the current entry.
-    private readonly List<AppliedRing> _entered = [];
-    private readonly List<AppliedRing> _joined = [];
-    private BatchHeader _header;
-    private EntryBatch? _batch;
+    private readonly int _checkpointEvery;
+    private readonly LogConfiguration _founding;
+    private readonly IHandlerNotes? _notes;
+    private readonly CurrentBatch _current;
     private Slot _batchFirst;
 
-    public LogRings Rings { get; } = new(own);
+    /// <param name="description">The log's own group.</param>
+    /// <param name="type">Its machine.</param>
+    /// <param name="self">This process, whose delegates it starts.</param>
+    /// <param name="checkpointEvery">Every how many slots the replicas compare what the log came to.</param>
+    /// <param name="schedule">When snapshots are due.</param>
+    /// <param name="founding">The first configuration; unknown to a newcomer that was invited into a later one.</param>
+    /// <param name="notes">Told of each handler that runs.</param>
+    public AppliedLog(
+        GroupDescription description,
+        MachineType type,
+        Holder self,
+        int checkpointEvery = 1_024,
+        SnapshotSchedule? schedule = null,
+        LogConfiguration founding = default,
+        IHandlerNotes? notes = null)
+        : base(schedule ?? new SnapshotSchedule(int.MaxValue, long.MaxValue), founding)
+    {
+        _checkpointEvery = checkpointEvery;
+        _founding = founding;
+        _notes = notes;
+        Rings = new LogRings(this, description, type, self, notes);
+        _current = Rings.Batch;
+    }
 
-    public StateChecks Checks { get; } = new();
+    public LogRings Rings { get; }
 
-    /// <summary>The checkpoints that were passed and not taken yet.</summary>
-    public List<Checkpoint> Passed { get; } = [];
+    /// <inheritdoc cref="LogRings.Own"/>
+    public AppliedRing Own => Rings.Own;
 
     /// <summary>Told the slot of each entry before it is applied.</summary>
     public Action<Slot>? BeforeEntry { get; set; }
@@ -38,7 +52,15 @@ internal sealed class AppliedLog(AppliedRing own, int checkpointEvery, SnapshotS
     /// <summary>Why this build applies nothing any more, or null: it lacks the active version of some ring.</summary>
     public string? StalledReason { get; private set; }
 
-    /// <inheritdoc cref="AppliedRing.Apply(EntryBatch, Slot, List{AppliedCommand}, ApplyOutputs)"/>
+    /// <summary>An empty log of the same group, for a dry run. It is the holder of no request.</summary>
+    public AppliedLog CreateScratch() => new(Own.Description, Own.Type, self: default, notes: _notes) { InheritedThrough = long.MaxValue };
+
+    /// <summary>Applies one decided batch. What commands came to is added to <paramref name="applied"/>, in slot order.</summary>
+    /// <exception cref="GroupHaltedException">This replica cannot apply the log any further.</exception>
+    public void Apply(EntryBatch batch, List<AppliedCommand> applied, ApplyOutputs outputs) => Apply(batch, batch.Last, applied, outputs);
+
+    /// <summary>Applies a batch through one of its slots, from its start or further. It ends earlier with a <see cref="StalledReason"/>.</summary>
+    /// <exception cref="GroupHaltedException">This replica cannot apply the log any further.</exception>
     public void Apply(EntryBatch batch, Slot through, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         // Applying a slot twice, or leaving one out, is the fault that no later check can repair: the state would be wrong on this replica alone,
@@ -74,32 +96,6 @@ internal sealed class AppliedLog(AppliedRing own, int checkpointEvery, SnapshotS
         Invariant.Require(Applied == through || StalledReason is not null, $"applied {Applied}, last of {batch}");
     }
 
-    /// <inheritdoc cref="AppliedRing.Join"/>
-    public Occasion Join(AppliedRing ring, in Occasion at)
-    {
-        Invariant.Require(_batch is not null && at.Slot == Applied + 1 && !ring.IsAway, $"ring '{ring.Description.Ring}' joins slot {at.Slot}");
-        BatchHeader header = _header;
-        if (header.Hosted is { } hosted && hosted.Group != ring.Description.Group.Value)
-        {
-            RingTerms terms = hosted.TermsOf(ring.Description.Group.Value);
-            header = header with { Settings = terms.Settings, Indexes = terms.Indexes };
-            if (!_entered.Contains(ring))
-            {
-                _entered.Add(ring);
-                ring.Enter(_batch, header, at.Slot, ring.Version.Number);
-            }
-
-            if (ring.States.Applying != at.Slot)
-            {
-                _joined.Add(ring);
-                ring.BeginSlot(at.Slot);
-            }
-        }
-
-        int version = header.Hosted is null ? at.Version : ring.Version.Number;
-        return new Occasion(header with { MaxTimers = header.MaxTimers - ring.Transactions.Timers }, version, at.Slot, LogTime);
-    }
-
     /// <summary>Replaces everything applied by what a snapshot gave back. Computations of this process go on.</summary>
     public void Restore(RestoredState state)
     {
@@ -119,6 +115,24 @@ internal sealed class AppliedLog(AppliedRing own, int checkpointEvery, SnapshotS
         Array.ForEach(before, one => one.Ring.Sessions.AdoptReplies(one.Sessions));
     }
 
+    /// <inheritdoc cref="UndoPoints.ReleaseLog"/>
+    public void ReleaseLog(bool isFinal = false)
+    {
+        foreach (AppliedRing ring in Rings.All)
+        {
+            ring.ReleaseUndoPoints(isFinal);
+        }
+    }
+
+    /// <summary>The hash of a shared log does not tell which ring differs, so all rings keep and release their evidence together.</summary>
+    public void ForEachEvidence(Action<StateEvidence> action)
+    {
+        foreach (AppliedRing ring in Rings.All)
+        {
+            action(ring.Evidence);
+        }
+    }
+
     private void Replace(RecordTable tables, Slot slot)
     {
         Applied = Slot.None;
@@ -130,12 +144,12 @@ internal sealed class AppliedLog(AppliedRing own, int checkpointEvery, SnapshotS
         Configuration = _founding;
         Schedule.Restore(0);
         Passed.Clear();
-        if (own.Tables != tables)
+        if (Own.Tables != tables)
         {
-            own.Tables.Release();
+            Own.Tables.Release();
         }
 
-        own.Adopt(tables);
+        Own.Adopt(tables);
         Rings.Replace(tables.Rings, slot);
     }
 
@@ -155,12 +169,11 @@ internal sealed class AppliedLog(AppliedRing own, int checkpointEvery, SnapshotS
     private void ApplyEntries(EntryBatch batch, Slot through, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         int group = BatchCodec.HostedGroupOf(batch.Payload.Span);
-        AppliedRing? ring = group == 0 ? own : Rings.OfGroup(group);
+        AppliedRing? ring = group == 0 ? Own : Rings.OfGroup(group);
 
         // Borrowed: the entries take more memory than the payload that they are read from, and are needed only here.
         LogEntry[] entries = ArrayPool<LogEntry>.Shared.Rent(Math.Min(batch.Count, batch.Payload.Length));
         LogBatch decoded = BatchCodec.DecodeDecided(batch, entries, ring?.States.Live);
-        (_batch, _header) = (batch, decoded.Header);
         LogTime = Math.Max(LogTime, decoded.Header.LogTime);
         if (ring is null or { IsAway: true })
         {
@@ -176,9 +189,7 @@ internal sealed class AppliedLog(AppliedRing own, int checkpointEvery, SnapshotS
             }
         }
 
-        _entered.ForEach(static entered => entered.Leave());
-        _entered.Clear();
-        _batch = null;
+        _current.End();
         Array.Clear(entries, 0, batch.Count);
         ArrayPool<LogEntry>.Shared.Return(entries);
     }
@@ -196,7 +207,7 @@ internal sealed class AppliedLog(AppliedRing own, int checkpointEvery, SnapshotS
     private void ApplyEntries(AppliedRing ring, EntryBatch batch, LogBatch decoded, Slot through, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         using CultureScope culture = ring.States.EnterCulture();
-        _entered.Add(ring);
+        _current.Begin(batch, decoded.Header, ring);
         int entered = 0;
         for (int index = (int)(Applied.Value + 1 - batch.First.Value); Applied < through; index++)
         {
@@ -237,15 +248,10 @@ internal sealed class AppliedLog(AppliedRing own, int checkpointEvery, SnapshotS
             $"slot {at.Slot} runs in the culture of its host");
         UInt128? stateHash = ring.TryApply(entry, at, applied, outputs) ? null : ApplyOwn(entry, at.Slot, outputs);
         ring.TakeWarnings(entry.Holder, outputs);
-        foreach (AppliedRing joined in _joined)
-        {
-            joined.TakeWarnings(entry.Holder, outputs);
-        }
-
+        _current.TakeWarnings(entry.Holder, outputs);
         Pass(at.Slot, stateHash);
         ring.Trim();
-        _joined.ForEach(static joined => joined.Trim());
-        _joined.Clear();
+        _current.EndEntry();
     }
 
     /// <returns>The hash of the state, if the entry asks for it.</returns>
@@ -267,7 +273,7 @@ internal sealed class AppliedLog(AppliedRing own, int checkpointEvery, SnapshotS
                 RaiseLevel(entry.Level, slot);
                 break;
             case LogEntryKind.Revision:
-                outputs.DroppedCalls += own.Tables.Revision.DroppedCalls;
+                outputs.DroppedCalls += Own.Tables.Revision.DroppedCalls;
                 ApplyRevision(RevisionChange.Decode(entry.Arguments.Span), slot);
                 break;
             case LogEntryKind.SkipSlot:
@@ -311,10 +317,14 @@ internal sealed class AppliedLog(AppliedRing own, int checkpointEvery, SnapshotS
     private UInt128 ApplyStateCheck(ulong id, Slot slot, ApplyOutputs outputs)
     {
         Chain.Advance(slot, LogEntryKind.StateCheck, (long)id);
-        UInt128 hash = own.ComputeHash();
+        UInt128 hash = Own.ComputeHash();
         var check = new StateCheckResult(id, slot.Value, hash.ToString("x32", CultureInfo.InvariantCulture));
         Checks.Add(check);
-        own.Evidence.Pin(slot);
+        if (!Own.Evidence.IsHeld)
+        {
+            ForEachEvidence(evidence => evidence.Pin(slot));
+        }
+
         outputs.StateChecks.Add(check);
         return hash;
     }
@@ -322,8 +332,8 @@ internal sealed class AppliedLog(AppliedRing own, int checkpointEvery, SnapshotS
     private void ApplyRevision(RevisionChange change, Slot slot)
     {
         Chain.Advance(slot, LogEntryKind.Revision, unchecked((long)change.To.Id));
-        own.Tables.RaiseLevel(FeatureLevels.Revisions);
-        own.Tables.Revision.Apply(change, slot);
+        Own.Tables.RaiseLevel(FeatureLevels.Revisions);
+        Own.Tables.Revision.Apply(change, slot);
         Rings.FollowRevision();
         if (Rings.All.Any(ring => ring.Version.Number > 0))
         {
@@ -336,7 +346,7 @@ internal sealed class AppliedLog(AppliedRing own, int checkpointEvery, SnapshotS
     {
         Invariant.Require(slot == Applied + 1, $"applied {Applied}, passed {slot}");
         Applied = slot;
-        if (stateHash is not null || slot.Value % checkpointEvery == 0)
+        if (stateHash is not null || slot.Value % _checkpointEvery == 0)
         {
             Passed.Add(new Checkpoint(slot, Chain.Value, stateHash));
         }
