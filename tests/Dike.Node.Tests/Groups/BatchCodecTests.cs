@@ -12,7 +12,7 @@ public sealed class BatchCodecTests
     private static readonly BatchHeader Keyed = Header with
     {
         Secret = new IdSecret(new UInt128(0xA1A2A3A4A5A6A7A8, 0xB1B2B3B4B5B6B7B8)),
-        IsStrict = true,
+        GuardsErasures = true,
     };
 
     private static readonly LogEntry Command = new(

@@ -136,7 +136,7 @@ public sealed class CallMigrationTests
 
         Apply(described);
 
-        Assert.Equal(CommandPrint.Of(Command(1, begin)), CommandPrint.Of(described));
+        Assert.Equal(CallFingerprint.Of(Command(1, begin)), CallFingerprint.Of(described));
         Assert.Null(Command(1, begin).Invalid());
         Assert.NotNull(described.Invalid());
         GoldenFile.Matches("Groups/Transactions/Described.hex", described.Arguments.Span);

@@ -71,11 +71,12 @@ internal sealed class PendingCommands(GroupOptions options, InFlightBudget node)
     public bool Contains(CommandId commandId) => _byId.ContainsKey(commandId);
 
     /// <summary>Whether another command waits under the same id.</summary>
-    public bool HasOther(Call call) => _byId.TryGetValue(call.CommandId, out PendingCommand? pending) && !CommandPrint.AreEqual(pending.Call, call);
+    public bool HasOther(Call call) =>
+        _byId.TryGetValue(call.CommandId, out PendingCommand? pending) && !CallFingerprint.AreEqual(pending.Call, call);
 
     /// <summary>Whether the same command waits with this idempotency key, under any id.</summary>
     public bool HasRepeat(Call call, UInt128 key) =>
-        _byId.Values.Any(pending => pending.Stamp?.Id == key && CommandPrint.AreEqual(pending.Call, call));
+        _byId.Values.Any(pending => pending.Stamp?.Id == key && CallFingerprint.AreEqual(pending.Call, call));
 
     /// <summary>Lets a retry join the command that already waits under its id.</summary>
     public bool TryJoin(CallTicket ticket, Call call, long deadlineMs)

@@ -151,7 +151,7 @@ internal sealed class Responder(PendingCommands commands, AppliedRing applier, L
     {
         if (HasLayout(call, result.PrintLayout))
         {
-            return result.Print == CommandPrint.Of(call) ? null : Answer.IdIsTaken(ticket);
+            return result.Print == CallFingerprint.Of(call) ? null : Answer.IdIsTaken(ticket);
         }
 
         return new RepeatedCall(call, applier.Tables).Repeats(result) switch

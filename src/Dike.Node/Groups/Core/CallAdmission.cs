@@ -120,7 +120,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         IdempotencyTable table = call.AppliedRing.Sessions.Idempotency;
         if (table.Find(stamp.Id) is { } first && first.Expires > call.LogTime)
         {
-            bool waits = first.Result.IsDeferred && CommandPrint.MayRepeat(LogEntry.Command(call.Call, default), first.Result);
+            bool waits = first.Result.IsDeferred && CallFingerprint.MayRepeat(LogEntry.Command(call.Call, default), first.Result);
             return waits ? Answer.Of(call.Ticket, Admission.InProgress) : null;
         }
 
@@ -203,7 +203,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         }
 
         if (call.AppliedRing.Sessions.Idempotency.Find(call.Stamp!.Id)?.Result is not { } first
-            || !CommandPrint.MayRepeat(LogEntry.Command(call.Call, default), first))
+            || !CallFingerprint.MayRepeat(LogEntry.Command(call.Call, default), first))
         {
             return Answer.Unclaimed(call.Ticket);
         }
@@ -234,7 +234,7 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         IdempotencyStamp shared = call.Stamp!;
         IdempotencyStamp own = shared.OwnedBy(owner);
         bool repeatsShared = commands.HasRepeat(call.Call, shared.Id) || (table.Find(shared.Id) is { } first && first.Expires > call.LogTime
-            && CommandPrint.MayRepeat(LogEntry.Command(call.Call, default), first.Result));
+            && CallFingerprint.MayRepeat(LogEntry.Command(call.Call, default), first.Result));
         bool repeatsOwn = commands.HasRepeat(call.Call, own.Id) || table.Find(own.Id)?.Expires > call.LogTime;
         if (repeatsOwn || !repeatsShared)
         {

@@ -334,7 +334,7 @@ internal sealed class Proposer(
         return new BatchHeader(versions.Named(applier.Version.Number), _logTime, seed, options.SessionExpiry.Ticks, options.MaxTimers)
         {
             Secret = hasSecret ? new IdSecret(options.NextSecret()) : null,
-            IsStrict = hasSecret,
+            GuardsErasures = hasSecret,
             Settings = hasSecret ? options.SettingsOf(applier.Contract.Name) : null,
             Indexes = level >= FeatureLevels.LimitedIndexes ? applier.Type.LimitedIndexes : null,
             Hosted = _hosted,

@@ -81,6 +81,6 @@ internal sealed class TimerHold
             return true;
         }
 
-        return !TimerRules.Repeats(timer, _applier) && _letters.GetValueOrDefault(IdOf(timer)) >= FailedTimerRules.MaxOfOneCall;
+        return !TimerRunner.Repeats(timer, _applier) && _letters.GetValueOrDefault(IdOf(timer)) >= FailedTimerRules.MaxOfOneCall;
     }
 }

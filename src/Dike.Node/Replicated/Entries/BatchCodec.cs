@@ -267,7 +267,7 @@ internal static class BatchCodec
         if (header.Secret is { } secret)
         {
             writer.UInt128(secret.Value);
-            writer.Bool(header.IsStrict);
+            writer.Bool(header.GuardsErasures);
         }
 
         header.Hosted?.Write(writer);
@@ -293,7 +293,7 @@ internal static class BatchCodec
         var header = new BatchHeader(reader.Int32(), reader.Int64(), reader.UInt64(), reader.Int64(), reader.Int32())
         {
             Secret = format >= FormatWithSecret ? new IdSecret(reader.UInt128()) : null,
-            IsStrict = format >= FormatWithSecret && reader.Bool(),
+            GuardsErasures = format >= FormatWithSecret && reader.Bool(),
             Hosted = format >= FormatWithRing ? HostedBatch.Read(ref reader) : null,
             Settings = format >= FormatWithSettings ? reader.String(HandlerSettings.MostBytes) : null,
         };

@@ -138,7 +138,7 @@ internal readonly record struct BatchHeader(int MachineVersion, long LogTime, ul
     public IdSecret? Secret { get; init; }
 
     /// <summary>Whether an erasure is refused while its key has dead letters. Only logged with a secret. Older leaders may write false.</summary>
-    public bool IsStrict { get; init; }
+    public bool GuardsErasures { get; init; }
 
     /// <summary>The proposer's <see cref="HandlerSettings"/> of the machine, or null if it has none. Only logged with a secret.</summary>
     public string? Settings { get; init; }

@@ -62,7 +62,7 @@ internal sealed class LayoutTable(SessionTable sessions, TransactionTable transa
     /// <summary>Notes in a new result which command it belongs to.</summary>
     public StoredResult Sign(StoredResult result, in LogEntry entry)
     {
-        result.Print = CommandPrint.Of(entry);
+        result.Print = CallFingerprint.Of(entry);
         if (entry.Method == MachineContract.TransactionTag && Add(entry) is not 0 and ulong id)
         {
             result.PrintLayout = result.ValueLayout = id;

@@ -32,7 +32,7 @@ internal sealed class RepeatedCall(Call call, RecordTable table)
             });
 
             // The first call may have filled a member that this layout lacks, so another print proves nothing.
-            return CommandPrint.Of(call with { Arguments = arguments }) == first.Print ? true : hasChanged ? null : false;
+            return CallFingerprint.Of(call with { Arguments = arguments }) == first.Print ? true : hasChanged ? null : false;
         }
         catch (MigrationException)
         {

@@ -45,7 +45,7 @@ internal sealed record StoredResult(CallStatus Status, long Slot, string Code, s
     /// <summary>Which process computes the value, if it is <see cref="IsComputedElsewhere"/>.</summary>
     public Holder Holder { get => _details.Holder; init => _details = value == Holder ? _details : _details with { Holder = value }; }
 
-    /// <summary>What the command said, see <see cref="CommandPrint"/>.</summary>
+    /// <summary>What the command said, see <see cref="CallFingerprint"/>.</summary>
     public ulong Print { get; set; }
 
     /// <summary>The layout of the arguments in <see cref="Print"/>; see <see cref="LayoutTable"/>.</summary>

@@ -27,7 +27,7 @@ internal sealed class ErasureGuard(RecordTable table, string ring)
 
     /// <summary>Whether an erasure of the key is refused.</summary>
     public bool Refuses(string key, in BatchHeader header) =>
-        header.IsStrict && IsActive && table.Outbox.DeadLetters.All.Any(item => ErasureRules.IsRejectedBy(key, item));
+        header.GuardsErasures && IsActive && table.Outbox.DeadLetters.All.Any(item => ErasureRules.IsRejectedBy(key, item));
 
     /// <summary>
     /// Follows a command that ran on a missing key by <see cref="TriesMissing"/>. Its messages and effects are dropped, because it made them

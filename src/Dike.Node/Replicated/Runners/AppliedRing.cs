@@ -279,10 +279,10 @@ internal sealed class AppliedRing
 
                 return true;
             case LogEntryKind.FireTimer:
-                TimerRules.Fire(entry, new SystemContext(this, at, null, applied, outputs));
+                TimerRunner.Fire(entry, new SystemContext(this, at, null, applied, outputs));
                 return true;
             case LogEntryKind.Receive:
-                InboxRules.Receive(entry, new SystemContext(this, at, null, applied, outputs));
+                InboxRunner.Receive(entry, new SystemContext(this, at, null, applied, outputs));
                 return true;
             case LogEntryKind.Leader:
                 Commands.ApplyOwn(entry, at, applied, outputs);

@@ -113,7 +113,7 @@ internal sealed class CommandApplier(AppliedRing applier, CommandRunner runner, 
             return refusal;
         }
 
-        ExpiryRules.ExpireKeysOf(message, entry.Holder, context);
+        ExpiryRunner.ExpireKeysOf(message, entry.Holder, context);
         return applier.TransactionRunner.Run(message, entry, context);
     }
 
@@ -135,7 +135,7 @@ internal sealed class CommandApplier(AppliedRing applier, CommandRunner runner, 
             result = first switch
             {
                 null => _tables.Layouts.Sign(StoredResult.Done(at.Slot, default), entry),
-                _ when !CommandPrint.MayRepeat(entry, first) => _tables.Layouts.Sign(IdempotencyTable.Reused(at.Slot), entry),
+                _ when !CallFingerprint.MayRepeat(entry, first) => _tables.Layouts.Sign(IdempotencyTable.Reused(at.Slot), entry),
                 _ => first.IsDeferred ? null : first,
             };
             Admission admission = result is null ? Admission.InProgress : Admission.Known;

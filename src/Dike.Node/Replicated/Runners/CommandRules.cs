@@ -26,7 +26,7 @@ internal sealed class CommandRules(AppliedRing applier, HandlerInvoker handler, 
         // 1. An expired key is forgotten. The key of a timer or a message was looked at before its command left its table.
         if (applier.Expiry is not null && held is null or Waiter)
         {
-            ExpiryRules.Expire(entry.Key, entry.Holder, context);
+            ExpiryRunner.Expire(entry.Key, entry.Holder, context);
         }
     }
 

@@ -48,7 +48,7 @@ internal static class LocalDeliveries
 
         if (delivery.Letters is [var first, ..])
         {
-            InboxRules.Receive(LogEntry.Receive(holder, first.Step.Key), context);
+            InboxRunner.Receive(LogEntry.Receive(holder, first.Step.Key), context);
         }
     }
 }

@@ -69,7 +69,7 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner)
         if (applier.Expiry?.HasDueTimer(key, _at.LogTime) == true && !HasChanged(key))
         {
             CommandId[] promised = [.. runner.Handler.Tickets.Promised];
-            ExpiryRules.Expire(key, holder, context with { AppliedRing = applier, At = _at, Waiter = null }, number);
+            ExpiryRunner.Expire(key, holder, context with { AppliedRing = applier, At = _at, Waiter = null }, number);
             runner.Handler.Tickets.Promised.UnionWith(promised);
         }
     }

@@ -63,7 +63,7 @@ internal static class LocalCommits
         if (item is not null)
         {
             applier.Outbox.Drop(item);
-            InboxRules.Begin(item, applier);
+            InboxRunner.Begin(item, applier);
         }
 
         if (commits)
@@ -85,7 +85,7 @@ internal static class LocalCommits
 
         if (item is not null)
         {
-            InboxRules.End(item, result, context.IsHolder, context);
+            InboxRunner.End(item, result, context.IsHolder, context);
         }
     }
 }

@@ -6,7 +6,7 @@ using Dike.Wire;
 namespace Dike.Node.Replicated;
 
 /// <summary>Applies a <see cref="LogEntryKind.FireTimer"/> entry. It may be decided twice or late, and then changes nothing.</summary>
-internal static class TimerRules
+internal static class TimerRunner
 {
     public static void Fire(in LogEntry entry, in SystemContext context)
     {
@@ -15,7 +15,7 @@ internal static class TimerRules
         if (applier.Expiry is { } expiry && applier.Timers.Find(entry.Timer) is { } named && named.Method != expiry.Method)
         {
             // This drops the timer if its key expired before it was due.
-            ExpiryRules.Expire(named.Key, entry.Holder, context);
+            ExpiryRunner.Expire(named.Key, entry.Holder, context);
         }
 
         if ((applier.Timers.Find(entry.Timer) is { } due && (due.PlansAfter > 0 || applier.Transactions.IsLocked(due.Key)))
@@ -52,7 +52,7 @@ internal static class TimerRules
         else if (WorkflowRefusals.Concerns(timer.Method, timer.Key, result, context.IsRejectedByHandler, applier.Tables)
             || HasMetTakenValue(result, context))
         {
-            InboxRules.End(ItemOf(timer, context), result, applier.Holds(entry.Holder), context);
+            InboxRunner.End(ItemOf(timer, context), result, applier.Holds(entry.Holder), context);
         }
         else if (!result.KeepsChanges)
         {

@@ -7,7 +7,7 @@ namespace Dike.Node.Replicated;
 /// What a command says, as 64 bits that are the same on every replica. Kept with its result: an id that comes again with something else to do is a mistake of its caller,
 /// who must not get the answer to another question.
 /// </summary>
-internal static class CommandPrint
+internal static class CallFingerprint
 {
     /// <summary>That of the call from which the leader has made the entry.</summary>
     public static ulong Of(in LogEntry entry) =>

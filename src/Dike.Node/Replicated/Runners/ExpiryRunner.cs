@@ -7,7 +7,7 @@ namespace Dike.Node.Replicated;
 /// Expires a key in the slot of a command that is about to run on it, so that late timers cannot let the command revive it.
 /// The expiry runs like a transaction of one command: it forgets the key, or leaves no trace.
 /// </summary>
-internal static class ExpiryRules
+internal static class ExpiryRunner
 {
     /// <summary>Expires the keys of this group's part of a transaction.</summary>
     public static void ExpireKeysOf(TransactionMessage message, Holder holder, in SystemContext context)

@@ -3,7 +3,7 @@ using Dike.Wire;
 namespace Dike.Node.Replicated;
 
 /// <summary>Applies a <see cref="LogEntryKind.Receive"/> entry. A refused item becomes a dead letter, because no caller hears of it.</summary>
-internal static class InboxRules
+internal static class InboxRunner
 {
     private const string KeyDeleted =
         "key-deleted: The key was deleted before this result could run, so no retry can run it. Act on it yourself, and discard the dead letter.";
@@ -12,7 +12,7 @@ internal static class InboxRules
     {
         AppliedRing applier = context.AppliedRing;
         OutboxTable table = applier.Outbox;
-        ExpiryRules.Expire(entry.Key, entry.Holder, context);
+        ExpiryRunner.Expire(entry.Key, entry.Holder, context);
         if (applier.IsClosed || applier.Transactions.IsLocked(entry.Key) || table.Take(entry.Key) is not { } item
             || SetsAsideOrphan(item, entry.Holder, context) || SetsAside(item, applier))
         {
