@@ -74,19 +74,12 @@ public sealed class StoredFairsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Start_OverdueEarlySignalsOfARelease_OutlastLevel7AndReachTheirWorkflow()
+    public async Task Start_OverdueEarlySignalsOfARelease_AreKeptAndReachTheirWorkflow()
     {
         const string Archive = "61086c1-fairs-memory-killed.zip";
         await LoadReportAsync(Archive);
         _clock = new ResumedClock(_clock.GetUtcNow().AddDays(2));
         await ZipFile.ExtractToDirectoryAsync(PathOf(Archive), _directory, Token);
-        await StartAsync(maxLevel: 7);
-
-        // The leader adds its due timers to this command's batch.
-        await Client.KeptTab("fresh").StartRunAsync(Token);
-        Assert.Empty(await ReadDeadLettersAsync());
-        await StopAsync();
-
         await StartAsync(Levels.Newest);
         await Levels.ReachNewestAsync(Client);
         await Expect.EventuallyAsync(async () => (await ReadDeadLettersAsync()).Length == 2 * FairStage.All.Length, "the dead letters of the coins");

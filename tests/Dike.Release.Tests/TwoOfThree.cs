@@ -3,7 +3,7 @@ namespace Dike.Release.Tests;
 /// <summary>The first start on an archive lacks the last node, so the others must reach the floor of the feature levels without it.</summary>
 internal static class TwoOfThree
 {
-    private const int Floor = 7;
+    private const int Floor = 8;
 
     /// <summary>A request for status waits this long for the absent node.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);

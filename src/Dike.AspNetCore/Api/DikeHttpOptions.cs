@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Text.Json;
 
 namespace Dike;
@@ -6,14 +5,6 @@ namespace Dike;
 /// <summary>Options for all routes of an app. Set them with <c>builder.Services.Configure&lt;DikeHttpOptions&gt;</c>.</summary>
 public sealed class DikeHttpOptions
 {
-    /// <summary>Always true. The app refuses to start with false.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public bool HideInternals { get; set; } = true;
-
-    /// <summary>Always true. The app refuses to start with false.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public bool TreatWarningsAsErrors { get; set; } = true;
-
     /// <summary>
     /// The type of the claim that identifies a user, for idempotency keys and <c>{user:id}</c>. Default: the name identifier, or else <c>sub</c>,
     /// or else the user's name.

@@ -27,21 +27,7 @@ public static class DikeProblemDetailsExtensions
             .Configure(options => configure?.Invoke(options))
             .Validate(
                 options => options.RejectionStatusCodes.Values.All(status => status is >= 400 and <= 599),
-                "DikeProblemDetailsOptions.RejectionStatusCodes has a status that is not an error. Use 400 to 599.")
-            .Validate(
-                options => !options.IncludeCommandId,
-                "DikeProblemDetailsOptions.IncludeCommandId cannot be true, because a client that knows a command's id can disturb its session. "
-                + "Remove the setting. Let callers retry with the header Idempotency-Key, or catch the exception and read its CommandId.");
-        services.AddOptions<DikeHttpOptions>()
-            .Validate(
-                options => options.HideInternals,
-                "DikeHttpOptions.HideInternals cannot be false. Remove the setting. To tell callers why a workflow has failed, end it with "
-                + "flow.Fail, and let them read failureCode. The Development environment shows the texts of errors.")
-            .Validate(
-                options => options.TreatWarningsAsErrors,
-                "DikeHttpOptions.TreatWarningsAsErrors cannot be false. Remove the setting. To accept one route parameter or attribute, call "
-                + "SuppressWarning with its name in MapDike. For users without an id, set DikeHttpOptions.UserIdClaim.")
-            .ValidateOnStart();
+                "DikeProblemDetailsOptions.RejectionStatusCodes has a status that is not an error. Use 400 to 599.");
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IExceptionHandler, DikeExceptionHandler>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IDeveloperPageExceptionFilter, DikeExceptionHandler>());
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, DikeExceptionHandler>());

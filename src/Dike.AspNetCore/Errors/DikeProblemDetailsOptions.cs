@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Dike;
 
 /// <summary>Options for <c>AddDikeProblemDetails</c>.</summary>
@@ -7,10 +5,6 @@ public sealed class DikeProblemDetailsOptions
 {
     /// <summary>The HTTP status, from 400 to 599, for each of your rejection codes. A code that is not listed gets 422.</summary>
     public IDictionary<string, int> RejectionStatusCodes { get; } = new Dictionary<string, int>(StringComparer.Ordinal);
-
-    /// <summary>Always false. The app refuses to start with true.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public bool IncludeCommandId { get; set; }
 
     /// <summary>Whether an <c>IExceptionHandler</c> of the app sees Dike's exceptions first.</summary>
     internal bool HasEarlierHandler { get; set; }

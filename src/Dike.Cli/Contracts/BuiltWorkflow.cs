@@ -7,8 +7,7 @@ namespace Dike.Cli.Contracts;
 /// <summary>The current or a retired method of a workflow, as an assembly's metadata describes it.</summary>
 /// <param name="Name">The method's name.</param>
 /// <param name="Pin">The hash that its instances store.</param>
-/// <param name="Libraries">The libraries that the hash covers.</param>
-internal sealed record BuiltWorkflow(string Name, string Pin, string[] Libraries)
+internal sealed record BuiltWorkflow(string Name, string Pin)
 {
     /// <summary>The bytes before the arguments of an attribute (ECMA-335, II.23.3).</summary>
     private const int PrologBytes = 2;
@@ -19,8 +18,7 @@ internal sealed record BuiltWorkflow(string Name, string Pin, string[] Libraries
     /// <inheritdoc cref="WorkflowAttribute.Continues"/>
     public string[] Continued { get; private init; } = [];
 
-    /// <summary>Null if a generator before 0.5 compiled it.</summary>
-    public WorkflowOutline? Outline { get; init; }
+    public required WorkflowOutline Outline { get; init; }
 
     public static BuiltWorkflow[] AllOf(
         string machine, CodePart[] parts, List<WorkflowOutline> outlines, MetadataReader metadata, BuildFolder folder) =>
@@ -32,9 +30,10 @@ internal sealed record BuiltWorkflow(string Name, string Pin, string[] Libraries
            let name = metadata.GetString(method.Name)
            from part in parts
            where part.Name == CodePart.WorkflowPrefix + name
-           let workflow = new BuiltWorkflow(name, folder.HashOf(part), [.. part.Libraries.Select(library => library.Name)])
+           let workflow = new BuiltWorkflow(name, folder.HashOf(part))
            {
-               Outline = outlines.Find(outline => outline.Method == name),
+               Outline = outlines.Find(outline => outline.Method == name)
+                   ?? throw new UsageException($"The workflow of {machine} was compiled with Dike 0.4 or earlier. Recompile it with this Dike."),
            }
            select workflow.With(metadata.GetBlobReader(attribute.Value)),
     ];
@@ -43,7 +42,7 @@ internal sealed record BuiltWorkflow(string Name, string Pin, string[] Libraries
 
     /// <summary>Whether a hash, or its first digits, is that of this method or of a variant of its outline.</summary>
     public bool Has(string code) => WorkflowPins.Name([code], Pin)
-        || Outline?.Variants.Exists(variant => WorkflowPins.Name([code], WorkflowOutline.CodeOf(variant.Hash))) == true;
+        || Outline.Variants.Exists(variant => WorkflowPins.Name([code], WorkflowOutline.CodeOf(variant.Hash)));
 
     private static IEnumerable<CustomAttribute> AttributesOf(CustomAttributeHandleCollection all, string name, MetadataReader metadata) =>
         from attribute in all.Select(metadata.GetCustomAttribute)

@@ -1,3 +1,4 @@
+using Dike.Compatibility;
 using Dike.Workflows;
 
 namespace Dike.Cli.Contracts;
@@ -30,7 +31,7 @@ internal sealed class WorkflowForecast(BuiltWorkflow[] older, BuiltWorkflow[] ne
            group stamp by (Was: was, Successor: successor) into claimed
            select Doubt(Describe(claimed.Key.Was, [.. claimed]), claimed.Key.Successor),
         .. from was in Edited
-           where was.Outline is not null && !newer.Any(method => method.Continues(was.Pin))
+           where !newer.Any(method => method.Continues(was.Pin))
                && StampsOf(was).All(stamp => FindSuccessor(was, stamp) is not null)
            select $"a workflow is running on {Describe(was.Pin)}, because it has taken no step since release 0.4.",
         .. from code in Inherited
@@ -48,17 +49,19 @@ internal sealed class WorkflowForecast(BuiltWorkflow[] older, BuiltWorkflow[] ne
         .DistinctBy(code => WorkflowPins.Shorten(code.Pin))
         .Where(code => newer.Length > 0 && !newer.Concat(Edited).Any(method => method.Has(code.Pin)));
 
-    /// <summary>One for each way in which an instance can have passed the patches. Null stands for an instance that has only a pin.</summary>
-    private static IEnumerable<CodeStamp?> StampsOf(BuiltWorkflow was) => was.Outline is not { } outline
-        ? Enumerable.Repeat<CodeStamp?>(null, 1)
-        : Enumerable.Range(0, outline.Variants.Count)
+    /// <summary>One for each way in which an instance can have passed the patches.</summary>
+    private static IEnumerable<CodeStamp> StampsOf(BuiltWorkflow was)
+    {
+        WorkflowOutline outline = was.Outline;
+        return Enumerable.Range(0, outline.Variants.Count)
             .Select(variant => CodeStamp.Of(outline, [.. outline.Patches.Select(patch => (patch, outline.Takes(variant, patch) == true))]))
             .DistinctBy(stamp => stamp.Code);
+    }
 
     private static string Describe(string pin) => pin == WorkflowPins.Any ? "earlier code" : $"code {WorkflowPins.Shorten(pin)}";
 
-    private static string Describe(BuiltWorkflow was, CodeStamp?[] stamps) =>
-        "code " + string.Join(" or ", stamps.Select(stamp => WorkflowPins.Shorten(stamp?.Code ?? was.Pin)));
+    private static string Describe(BuiltWorkflow was, CodeStamp[] stamps) =>
+        "code " + string.Join(" or ", stamps.Select(stamp => WorkflowPins.Shorten(stamp.Code ?? was.Pin)));
 
     private static string Refuse(string code, string advice) => $"refuse outside Development, if a workflow is running on {code}: {advice} "
         + "A failed one counts until it has compensated. 'dike workflows list' shows the code of each instance.";
@@ -72,42 +75,36 @@ internal sealed class WorkflowForecast(BuiltWorkflow[] older, BuiltWorkflow[] ne
         return $"continue on {successor.Name} with {WorkflowPins.AttributeFor(continued, codes[^1])}.";
     }
 
-    private BuiltWorkflow? FindSuccessor(BuiltWorkflow was, CodeStamp? stamp) =>
-        Array.Find(newer, method => stamp?.IsKeptBy(method.Outline) == true)
-        ?? Array.Find(newer, method => method.Continues(was.Pin) || method.Continues(stamp?.Code ?? was.Pin));
+    private BuiltWorkflow? FindSuccessor(BuiltWorkflow was, CodeStamp stamp) =>
+        Array.Find(newer, method => stamp.IsKeptBy(method.Outline))
+        ?? Array.Find(newer, method => method.Continues(was.Pin) || method.Continues(stamp.Code ?? was.Pin));
 
     private BuiltWorkflow SuccessorOf(BuiltWorkflow was) =>
         Array.Find(newer, method => method.Name == was.Name) ?? Array.Find(newer, method => !method.IsRetired) ?? newer[0];
 
-    private string Advise(BuiltWorkflow was, CodeStamp?[] lost)
+    private string Advise(BuiltWorkflow was, CodeStamp[] lost)
     {
         BuiltWorkflow successor = SuccessorOf(was);
-        bool hasSameSource = lost[0]?.Matching(successor.Outline).Any() == true;
-        string[] codes = hasSameSource ? [was.Pin] : [.. lost.Select(stamp => stamp?.Code ?? was.Pin)];
+        bool hasSameSource = lost[0].Matching(successor.Outline).Any();
+        string[] codes = hasSameSource ? [was.Pin] : [.. lost.Select(stamp => stamp.Code ?? was.Pin)];
         string continues = Continue(successor, codes);
         if (successor.Name != was.Name && was.IsRetired)
         {
             return $"This build lacks {was.Name}. Keep it until 'dike workflows unused' says that it can go, or {continues}";
         }
 
-        if (lost[0] is not { } stamp || successor.Outline is not { } outline)
-        {
-            string libraries = was.Libraries.Length == 0 ? "" : $", which includes all code of {string.Join(", ", was.Libraries)}";
-            return $"{was.Name} or something that it uses has changed{libraries}. {WorkflowPins.KeepRetired}If the steps are the same, {continues}";
-        }
-
-        if (lost.Length < StampsOf(was).Count() && was.Outline!.Patches.Except(outline.Patches).FirstOrDefault() is { } patch)
+        (CodeStamp stamp, WorkflowOutline outline) = (lost[0], successor.Outline);
+        if (lost.Length < StampsOf(was).Count() && was.Outline.Patches.Except(outline.Patches).FirstOrDefault() is { } patch)
         {
             return $"This build lacks the patch \"{patch}\". Keep it until 'dike workflows unused' says that it can go, "
                 + "or until the instances that have taken it have ended, if this is a rollback.";
         }
 
-        BuiltWorkflow? copy = newer.Where(method => method.IsRetired && (method == successor || !older.Any(one => one.Name == method.Name)))
-            .FirstOrDefault(method => method.Outline is not null);
+        BuiltWorkflow? copy = Array.Find(newer, method => method.IsRetired && (method == successor || !older.Any(one => one.Name == method.Name)));
         string[] changes = stamp.FindChanges(outline);
         string advice = copy is null
             ? $"{was.Name} has changed{WorkflowPins.List(changes)}. {WorkflowPins.AdviseOnEdit(changes, codes, WorkflowPins.Patch)}"
-            : $"The retired {copy.Name} differs from it{WorkflowPins.List(stamp.FindChanges(copy.Outline!))}. {WorkflowPins.RestoreCopy}";
+            : $"The retired {copy.Name} differs from it{WorkflowPins.List(stamp.FindChanges(copy.Outline))}. {WorkflowPins.RestoreCopy}";
         return $"{advice}Only if running instances should get the changes, {continues}";
     }
 }

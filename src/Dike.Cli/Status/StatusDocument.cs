@@ -30,7 +30,7 @@ internal sealed record StatusDocument(IReadOnlyList<string> Findings, IReadOnlyL
     /// <summary>Null without scheduled backups.</summary>
     public DikeBackupStatus? Backup => DikeBackupStatus.Of(Nodes);
 
-    /// <summary>The rings' sizes and largest keys. None below feature level 8.</summary>
+    /// <summary>The rings' sizes and largest keys.</summary>
     public IReadOnlyList<DikeRingSize> Rings { get; init; } = [];
 
     /// <summary>The number of groups whose members have yet to change. A move is no finding.</summary>

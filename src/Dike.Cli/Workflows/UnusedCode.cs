@@ -23,7 +23,7 @@ internal sealed class UnusedCode(BuiltWorkflow[] methods)
     public CodeUse[] Uses { get; } =
     [
         .. methods.Where(method => method.IsRetired).Select(method => new CodeUse(Retired, method.Name)),
-        .. methods.SelectMany(method => method.Outline?.Patches ?? []).Distinct().Select(patch => new CodeUse(Patch, patch)),
+        .. methods.SelectMany(method => method.Outline.Patches).Distinct().Select(patch => new CodeUse(Patch, patch)),
     ];
 
     /// <summary>The instances whose code no method of the build has.</summary>
@@ -54,7 +54,8 @@ internal sealed class UnusedCode(BuiltWorkflow[] methods)
             return own.IsRetired && own.Name == use.Name;
         }
 
-        return own.Outline is { } outline && outline.Patches.Contains(use.Name)
+        WorkflowOutline outline = own.Outline;
+        return outline.Patches.Contains(use.Name)
             && !outline.Variants.Index().Any(one => WorkflowOutline.CodeOf(one.Item.Hash) == code && outline.Takes(one.Index, use.Name) == true);
     }
 }

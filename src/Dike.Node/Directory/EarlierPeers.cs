@@ -4,7 +4,7 @@ using Dike.Wire;
 namespace Dike.Node.Directory;
 
 /// <summary>
-/// The peers of release 0.5, which may be held below <see cref="FeatureLevels.Floor"/>. Their handshake hides that, but the first heartbeat of
+/// The peers of release 0.6, which may be held below <see cref="FeatureLevels.Floor"/>. Their handshake hides that, but the first heartbeat of
 /// each link shows it. Until that admits a peer, its frames are dropped, and it is sent only heartbeats. Safe from any thread.
 /// </summary>
 internal sealed class EarlierPeers
@@ -17,6 +17,8 @@ internal sealed class EarlierPeers
 
     // By node, the level at which it is held. It outlasts the link, which the peer makes anew as long as it is not heard.
     private readonly SortedDictionary<string, int> _held = new(StringComparer.Ordinal);
+
+    private bool _isFloorLogged;
 
     public bool AnyAdmitted
     {
@@ -75,6 +77,18 @@ internal sealed class EarlierPeers
         }
     }
 
+    /// <summary>
+    /// The cluster has logged the floor, so no peer is held any more. One that restarts within its day allows less until a note tells it the level.
+    /// </summary>
+    public void FloorLogged()
+    {
+        lock (_gate)
+        {
+            _isFloorLogged = true;
+            _held.Clear();
+        }
+    }
+
     public void Closed(string node, long link)
     {
         lock (_gate)
@@ -101,7 +115,7 @@ internal sealed class EarlierPeers
             }
 
             int? offer = build?.Find(DirectoryMachine.WireName)?.Version;
-            if (offer < FeatureLevels.Floor)
+            if (offer < FeatureLevels.Floor && !_isFloorLogged)
             {
                 _admitted.Remove(node);
                 _held[node] = offer.Value;
@@ -118,5 +132,6 @@ internal sealed class EarlierPeers
 
     private static string Explain(string node, int level) =>
         $"It refuses node '{node}', which allows only feature level {level}, and this release needs level {FeatureLevels.Floor}. "
-        + $"Upgrade '{node}' too, or restart it with Dike:Cluster:MaxFeatureLevel set to {FeatureLevels.Floor} and with recompiled workflows.";
+        + $"Restart '{node}' with Dike:Cluster:MaxFeatureLevel set to {FeatureLevels.Floor}, which also ends the day's wait after its last upgrade. "
+        + "Continue the rollout once 'dike status' shows that level.";
 }

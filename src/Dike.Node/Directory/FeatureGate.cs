@@ -24,7 +24,7 @@ internal sealed class FeatureGate(int? maxLevel = null)
 
     /// <summary>
     /// The level that the cluster is known to have logged. It is below the floor after a start, and on the data of an old release.
-    /// Peers are told only this one, because release 0.5 takes a peer's word for it.
+    /// Peers are told only this one, because release 0.6 takes a peer's word for it.
     /// </summary>
     public int Reached => _reached;
 
@@ -34,7 +34,7 @@ internal sealed class FeatureGate(int? maxLevel = null)
     public EarlierPeers Earlier { get; } = new();
 
     /// <summary>
-    /// Whether this node must leave the lead to peers of release 0.5. It would log the floor, which they would pass on to a node that is held.
+    /// Whether this node must leave the lead to peers of release 0.6. It would log the floor, which they would pass on to a node that is held.
     /// </summary>
     public bool AwaitsFloor => _reached < FeatureLevels.Floor && Earlier.AnyAdmitted;
 
@@ -73,9 +73,6 @@ internal sealed class FeatureGate(int? maxLevel = null)
 
         return true;
     }
-
-    /// <summary>Whether this very node keeps the cluster below a level, by its setting or while it waits after an upgrade.</summary>
-    public bool HoldsBack(int level) => Active < level && (maxLevel < level || _waitLevel > 0);
 
     /// <summary>The report for this node's heartbeats, which offers no level above the configured limit, and no new one while it waits.</summary>
     public BuildReport Limit(BuildReport build)
@@ -126,11 +123,12 @@ internal sealed class FeatureGate(int? maxLevel = null)
         for (int seen = _reached; seen < version; seen = _reached)
         {
             Interlocked.CompareExchange(ref _reached, version, seen);
+            if (version >= FeatureLevels.Floor)
+            {
+                Earlier.FloorLogged();
+            }
         }
     }
-
-    /// <summary>Whether no node is known to hold the cluster below a level, or to be away.</summary>
-    public bool MayReach(int level) => !(LoggedLevel < level) && !HoldsBack(level) && Array.TrueForAll(_offers, offer => offer.Level >= level);
 
     private string PendingReason(int level)
     {

@@ -43,7 +43,6 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
             ["LeaseDriftPercent"] = Number(value => options.LeaseDriftPercent = value),
             ["MaxStopDelay"] = Time(value => options.MaxStopDelay = value),
             ["Rehearse"] = Switch(value => options.Rehearse = value),
-            ["Strict"] = Switch(value => options.Strict = value),
             ["Clients"] = static _ => { }, // AddDikeClient reads it.
             ["Shards"] = Number(value => options.Shards = value),
             ["Backups"] = backups => ReadBackups(backups, options.Backups),
@@ -81,7 +80,6 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
         ["MaxInFlight"] = Number(value => client.MaxInFlight = value),
         ["MaxQueuedBytes"] = Size(value => client.MaxQueuedBytes = value),
         ["MaxWatches"] = Number(value => client.MaxWatches = value),
-        ["StrictArguments"] = Switch(value => client.StrictArguments = value),
     });
 
     private void ReadLimits(IConfigurationSection section, LimitOptions limits) => ReadSettings(section, new()

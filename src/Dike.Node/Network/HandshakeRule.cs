@@ -35,28 +35,17 @@ internal static class HandshakeRule
     }
 
     /// <summary>A peer below the active feature level would be sent frames and entries that it cannot read.</summary>
-    public static string? RefuseLevel(string peer, HandshakeExtensions extensions, LocalNode local) => extensions.FeatureLevel < local.Features.Active
-        ? $"the cluster is at feature level {local.Features.Active}, and the build of node '{peer}' supports only level {extensions.FeatureLevel}. "
-            + $"Start '{peer}' with the version of Dike that the other nodes run"
-        : RefuseCulture(peer, extensions.Culture, local);
-
-    /// <summary>
-    /// While the level is held back, handlers run in the culture of their host, although the build no longer reports code that depends on it.
-    /// Machines that an earlier release has compiled were checked, so an upgrade itself is never refused.
-    /// </summary>
-    private static string? RefuseCulture(string peer, string? culture, LocalNode local)
+    public static string? RefuseLevel(string peer, HandshakeExtensions extensions, LocalNode local)
     {
-        const int Level = FeatureLevels.InvariantCulture;
-        if (culture is null || culture == local.Culture || !local.HasNewCode || !local.Features.HoldsBack(Level))
+        if (extensions.FeatureLevel < FeatureLevels.Floor)
         {
-            return null;
+            return ProtocolRefusal.OfOldPeer(peer, extensions.FeatureLevel);
         }
 
-        return $"node '{local.Identity.Name}' has {Describe(local.Culture)} and node '{peer}' has {Describe(culture)}, "
-            + $"so below feature level {Level} their replicas could format values differently. "
-            + $"Start both in one culture, or set Dike:Cluster:MaxFeatureLevel to {Level} on every node";
-
-        static string Describe(string name) => name.Length == 0 ? "the invariant culture" : $"the culture {name}";
+        return extensions.FeatureLevel < local.Features.Active
+            ? $"the cluster is at feature level {local.Features.Active}, and the build of node '{peer}' supports only level "
+                + $"{extensions.FeatureLevel}. Start '{peer}' with the version of Dike that the other nodes run"
+            : null;
     }
 
     /// <summary>

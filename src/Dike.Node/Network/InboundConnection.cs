@@ -28,13 +28,12 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
     private RosterLink? _admitted;
     private volatile CallerConversions? _conversions;
     private long _link;
+    private ushort _buildLevel;
     private bool _hasSentFrame;
     private volatile bool _isHandshaken;
 
     /// <inheritdoc/>
     public ConnectionBudget Budget { get; } = new(acceptor.MaxConnectionInFlightBytes) { QueuedAnswerBytes = () => connection.QueuedBytes };
-
-    public ushort FeatureLevel { get; private set; }
 
     /// <summary>Whether a Hello has been accepted or refused.</summary>
     public bool IsHandshaken => _isHandshaken;
@@ -197,7 +196,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
             acceptor.Gate.OnWelcomed(connection);
         }
 
-        FeatureLevel = hello.Extensions.FeatureLevel;
+        _buildLevel = hello.Extensions.FeatureLevel;
 
         // The Welcome is queued before the role is open: it is the first frame the other end sees.
         connection.Send(acceptor.Local.MakeWelcome(hello.Role, Protocols.Choose(hello)!.Value));
@@ -217,7 +216,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
             _member = _admitted!.Place;
             _sender = acceptor.Running.Add(_asking);
             _link = acceptor.NextLink();
-            acceptor.Local.Features.Earlier.Opened(hello.NodeName, _link, FeatureLevel);
+            acceptor.Local.Features.Earlier.Opened(hello.NodeName, _link, _buildLevel);
             BuildContracts? contracts = hello.Contracts == acceptor.Local.Contracts ? null : new BuildContracts(hello.NodeName, hello.Contracts);
             acceptor.Queue.Post(new LinkOpened(_member, hello.Incarnation, LinkDirection.Incoming, _link, null) { Reader = _reader, Contracts = contracts });
         }
@@ -226,7 +225,7 @@ internal sealed class InboundConnection(IConnection connection, Acceptor accepto
     private void OnPeerFrame(ShardInput input)
     {
         BuildReport? build = (input as HeartbeatReceived)?.Heartbeat.Build;
-        if (!EarlierPeers.Includes(FeatureLevel) || acceptor.Local.Features.Earlier.Admits(_asking!.Name, _link, build))
+        if (!EarlierPeers.Includes(_buildLevel) || acceptor.Local.Features.Earlier.Admits(_asking!.Name, _link, build))
         {
             acceptor.Queue.PostQuietly(input);
         }

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
-using System.Globalization;
 using System.Text;
 using Dike.Node.Directory;
 using Dike.Node.Identity;
@@ -80,12 +79,6 @@ internal sealed class LocalNode(
     /// <inheritdoc cref="HandshakeExtensions.AwaitsRestore"/>
     public Func<bool> AwaitsRestore { get; set; } = static () => false;
 
-    /// <summary>The name of the culture in which handlers run below <see cref="FeatureLevels.InvariantCulture"/>.</summary>
-    public string Culture { get; init; } = CultureInfo.CurrentCulture.Name;
-
-    /// <summary>Whether it may run machines that no earlier release has compiled. Only those releases report code that needs a culture.</summary>
-    public bool HasNewCode { get; set; }
-
     /// <summary>Whether some peer has welcomed this node on a connection that is still open.</summary>
     public bool HasPeer => Volatile.Read(ref _links) > 0;
 
@@ -96,7 +89,7 @@ internal sealed class LocalNode(
         identity.Name, identity.Incarnation, identity.Boot, identity.StartId)
     {
         EarlierStarts = EarlierStarts,
-        Extensions = HandshakeExtensions.OfThisBuild with { Culture = CultureFor(role) },
+        Extensions = HandshakeExtensions.OfThisBuild,
         Contracts = role == ConnectionRole.Peer ? Contracts : "",
     };
 
@@ -107,14 +100,11 @@ internal sealed class LocalNode(
         Extensions = HandshakeExtensions.OfThisBuild with
         {
             Protocol = protocol,
-            Culture = CultureFor(role),
             AwaitsRestore = role == ConnectionRole.Client && AwaitsRestore(),
             Limits = role == ConnectionRole.Client ? Limits : null,
         },
         Contracts = role == ConnectionRole.Client ? Schemas ?? Contracts : "",
     };
-
-    private string? CultureFor(ConnectionRole role) => role == ConnectionRole.Peer ? Culture : null;
 
     private ImmutableArray<ulong> EarlierStarts => identity.Starts.IsEmpty ? [] : identity.Starts[1..];
 

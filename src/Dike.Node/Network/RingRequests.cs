@@ -45,9 +45,10 @@ internal sealed class RingRequests(
             return;
         }
 
-        if (FindWait(request) is { } wait)
+        // A new cluster gets its map within moments.
+        if (LogOf(request) is not null && local.Exchanger?.Maps.Current is null)
         {
-            sink.Answer(new RingCreated(request.Correlation, CallStatus.NoQuorum, Outcome.NotApplied, "", wait));
+            sink.Answer(new RingCreated(request.Correlation, CallStatus.NoQuorum, Outcome.NotApplied, "", "This node has no cluster map yet."));
             return;
         }
 
@@ -57,27 +58,10 @@ internal sealed class RingRequests(
         }
     }
 
+    /// <summary>False only in a test that writes the logs of an old release.</summary>
     private bool CanShare => (local.Features.LoggedLevel ?? local.Features.Active) >= FeatureLevels.SharedLogs;
 
-    private string? LogOf(CreateRing request) => request.Partitions == 1 ? machines.LogOf(request.Name, request.Machine) : null;
-
-    /// <summary>A new cluster gets its level and its map within moments. In one that is held back, a ring gets a log of its own.</summary>
-    private string? FindWait(CreateRing request)
-    {
-        if (LogOf(request) is null)
-        {
-            return null;
-        }
-
-        if (CanShare)
-        {
-            return local.Exchanger?.Maps.Current is null ? "This node has no cluster map yet." : null;
-        }
-
-        return local.Features.MayReach(FeatureLevels.SharedLogs) || machines.IsConnected(request.Machine)
-            ? local.Features.Refuse(FeatureLevels.SharedLogs)
-            : null;
-    }
+    private string? LogOf(CreateRing request) => CanShare && request.Partitions == 1 ? machines.LogOf(request.Name, request.Machine) : null;
 
     private async Task CreateAsync(IAnswerSink sink, CreateRing request)
     {
@@ -95,7 +79,7 @@ internal sealed class RingRequests(
     {
         // The command is idempotent by the ring's name, so each request may have a session of its own: a retry finds the ring.
         var id = new CommandId(start, local.Platform.NextRandom(), 1);
-        string? log = CanShare && local.Exchanger?.Maps.Current is not null ? LogOf(request) : null;
+        string? log = local.Exchanger?.Maps.Current is not null ? LogOf(request) : null;
         if (queue.PostCall(MakeCall(sink, request, local.Membership!, local.Roster!.Current, id, repeat, log)) is { } limit)
         {
             sink.Answer(new RingCreated(request.Correlation, ShardQueue.StatusOf(limit), Outcome.NotApplied, "", limit));

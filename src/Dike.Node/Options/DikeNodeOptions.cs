@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using Dike.Client;
 using Dike.Node.Persistence;
@@ -112,10 +111,6 @@ public sealed class DikeNodeOptions
     /// instead of at its next restart. Default: true in a host whose environment is not <c>Production</c>, otherwise false.
     /// </summary>
     public bool Rehearse { get; set; }
-
-    /// <summary>Has no effect, because every node is strict. A node refuses to start if it is false.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public bool Strict { get; set; } = true;
 
     /// <summary>The part of the groups' settings that speaks of leases.</summary>
     internal PaxosOptions Leases => new() { LeaseMs = (int)Lease.TotalMilliseconds, LeaseDriftPercent = LeaseDriftPercent };

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Dike.Client;
 
 namespace Dike.Node;
@@ -22,8 +21,4 @@ public sealed class NodeClientOptions
 
     /// <summary>The most open watches and event feeds. They do not count as calls in flight. 1 to 1,048,576. Default: 16,384.</summary>
     public int MaxWatches { get; set; } = WatchLimit.Default;
-
-    /// <inheritdoc cref="DikeClientOptions.StrictArguments"/>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public bool StrictArguments { get; set; } = true;
 }

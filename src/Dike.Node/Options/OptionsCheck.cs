@@ -54,7 +54,7 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         check.Limits(options.Limits);
         check.Backups(options.Backups);
         check._problems.AddRange(SecurityCheck.Problems(options));
-        check.Switches();
+        check.LevelLimit();
         return check._problems.Count == 0 ? null : string.Join(Environment.NewLine, check._problems);
     }
 
@@ -84,20 +84,13 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         "Dike:Cluster:Seeds",
         "is empty, so a node without data would bootstrap a cluster of its own: list the seeds, or remove the setting to run one node");
 
-    private void Switches()
+    private void LevelLimit()
     {
-        Require(
-            options.Strict,
-            "Dike:Strict",
-            "is false: remove the setting, because every node is strict. Each refusal names its own way out, such as --yes for a backup or "
-            + "restore, Dike:StateMachines:NAME:AcceptUpgrade for a machine that changes with an upgrade of Dike, "
-            + "and Dike:Cluster:MaxFeatureLevel to raise the feature level at once");
-        Require(options.Client.StrictArguments, "Dike:Client:StrictArguments", $"is false: {ClientSettings.StrictArgumentsAdvice}");
         Require(
             options.Cluster.MaxFeatureLevel is null or >= FeatureLevels.Floor,
             "Dike:Cluster:MaxFeatureLevel",
             $"is {options.Cluster.MaxFeatureLevel}, and no cluster runs below feature level {FeatureLevels.Floor}: remove the setting. "
-            + "If this cluster is below that level, first restart its nodes of 0.5 one by one with the setting at 7. "
+            + $"If this cluster is below that level, first restart its nodes one by one with Dike 0.6 and the setting at {FeatureLevels.Floor}. "
             + "Or stop all nodes, copy their data directories as the way back, and start all with this build");
     }
 

@@ -59,7 +59,6 @@ internal sealed class BuildAdmission(NodeParts parts)
         }
 
         upgrade.GuardLevel();
-        parts.Local.HasNewCode = upgrade.IsLaterBuild(revisions.HasOthers);
         IsRescue = revisions.IsRescue;
         _stops.Write(parts.Options.SavesBeforeAnswering ? CleanStops.WithOutputGates(Stops, logs) : revisions.Lasting(Stops));
         foreach (string guess in revisions.Guesses)

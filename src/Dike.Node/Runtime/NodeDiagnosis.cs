@@ -26,7 +26,7 @@ internal sealed class NodeDiagnosis(NodeParts parts)
 
     /// <summary>A node that has just started has yet to learn the level, so it says nothing at first.</summary>
     private string? Following => Local.Features.AwaitsFloor && parts.Options.Platform.Time.GetElapsedTime(_start) >= Patience
-        ? $"It leads no partition, because its peers of release 0.5 have not reached feature level {FeatureLevels.Floor}. "
+        ? $"It leads no partition, because its peers of release 0.6 have not reached feature level {FeatureLevels.Floor}. "
             + "Let all nodes connect and allow that level, or upgrade those peers too."
         : null;
 

@@ -19,7 +19,6 @@ internal sealed class ReleaseUpgrade
 
     private readonly NodeParts _parts;
     private readonly bool _isFirstStart;
-    private readonly bool _addsMachine;
 
     /// <summary>Null if the node became a member with this release.</summary>
     private readonly DateTimeOffset? _upgradedAt;
@@ -37,7 +36,6 @@ internal sealed class ReleaseUpgrade
 
         (Version release, DateTimeOffset? since) = contracts.Select(pair => Parse(pair.Value, pair.Key)).MaxBy(note => note.Release);
         _isFirstStart = release < Options.Release;
-        _addsMachine = Options.StateMachines.Names.Except(contracts.Select(pair => pair.Key)).Any();
         _upgradedAt = _isFirstStart ? Options.Platform.Time.GetUtcNow() : since;
     }
 
@@ -64,10 +62,6 @@ internal sealed class ReleaseUpgrade
                 $"{ReleaseRule.Explain(refused, Options.Release)} The data in '{_parts.Files.Directory.Location}' is unchanged.");
         }
     }
-
-    /// <summary>Whether this build may have code that the previous release has not compiled.</summary>
-    /// <param name="changesCode">Whether its code differs from that of the stored data.</param>
-    public bool IsLaterBuild(bool changesCode) => _upgradedAt is null || _addsMachine || (changesCode && !_isFirstStart);
 
     /// <summary>Delays the feature level, unless the operator has set a limit.</summary>
     public void GuardLevel()

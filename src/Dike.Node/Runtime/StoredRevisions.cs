@@ -46,9 +46,6 @@ internal sealed class StoredRevisions
     /// <summary>Whether a group has a revision, which shows that the cluster has reached their feature level.</summary>
     public bool HasAny => _groups.Count > 0;
 
-    /// <summary>Whether this build has changed or extended the code of some group.</summary>
-    public bool HasOthers => _groups.Exists(stored => stored.Revision != BuildRevision.Of(stored.Type).For(stored.Revision));
-
     public bool HasUnguardedData => _unguarded.Count > 0;
 
     /// <inheritdoc cref="IDeployBarrier.IsRescue"/>

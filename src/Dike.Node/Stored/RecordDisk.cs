@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using Dike.Storage;
-using Dike.Wire;
 
 namespace Dike.Node.Stored;
 
@@ -58,18 +57,6 @@ internal sealed class RecordDisk
     public int PageBytes => _setup.BatchBytes;
 
     public IEnumerable<int> Groups => _groups.Keys.Order();
-
-    /// <summary>Whether large states are stored in pieces, which release 0.5 cannot read. Safe from any thread.</summary>
-    public bool CutsStates { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
-
-    /// <summary>The cluster has reached at least this feature level.</summary>
-    public void NoteLevel(int level)
-    {
-        if (level >= FeatureLevels.CutStates)
-        {
-            CutsStates = true;
-        }
-    }
 
     public GroupLayers Of(int group) => _groups.GetOrAdd(group, Open, Enumerable.Empty<long>());
 

@@ -526,11 +526,6 @@ internal sealed class CallFlow(
     /// <summary>The request in the node's layout. Null if it cannot take the call; the others may have another build.</summary>
     private CallRequest? Translate(PendingCall call, NodeLink link, int group)
     {
-        if (call.Request is KeyedRequest { Aim.Scan: { } scan } && scan.Level > link.FeatureLevel)
-        {
-            return Unfit($"this look-up needs feature level {scan.Level}, and the node's release has level {link.FeatureLevel}, so upgrade it first");
-        }
-
         if (call.Request is ToolRequest { Below: var (level, make) } tool && link.FeatureLevel < level)
         {
             return tool with { Make = make };

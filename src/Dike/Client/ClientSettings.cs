@@ -10,10 +10,6 @@ namespace Dike.Client;
 /// <summary>The options and endpoints of a client after their check, as <see cref="ClientCore"/> and its shell use them.</summary>
 internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan Timeout, int MaxInFlight, int MaxFrameBytes, string ClusterName)
 {
-    /// <summary>What to do in place of setting <see cref="DikeClientOptions.StrictArguments"/> to false.</summary>
-    public const string StrictArgumentsAdvice = "remove the setting, because arguments are always checked. "
-        + "To pass a null, declare that member or element nullable. To pass a set, declare that member as a set";
-
     public static readonly TimeSpan MaxTimeout = TimeSpan.FromHours(1);
 
     /// <summary>How long a breakpoint may last in Development. Well below the hour for which a group keeps an idle session.</summary>
@@ -115,11 +111,6 @@ internal sealed record ClientSettings(ImmutableArray<string> Endpoints, TimeSpan
         if (options.MaxWatches is < 1 or > 1 << 20)
         {
             yield return Fail.BadOption("MaxWatches", options.MaxWatches, "give 1 to 1048576");
-        }
-
-        if (!options.StrictArguments)
-        {
-            yield return Fail.BadOption("StrictArguments", "false", StrictArgumentsAdvice);
         }
 
         if (options.MaxFrameBytes is < FrameHeader.MinMaxFrameBytes or > FrameHeader.MaxMaxFrameBytes)

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Dike.Client;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -25,10 +24,6 @@ public sealed class DikeClientOptions
 
     /// <summary>The most open watches and event feeds. They do not count as calls in flight. 1 to 1,048,576. Default: 16,384.</summary>
     public int MaxWatches { get; set; } = WatchLimit.Default;
-
-    /// <summary>Has no effect, because every client checks its arguments. False is refused.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public bool StrictArguments { get; set; } = true;
 
     /// <summary>The largest frame sent or accepted, in bytes; a call with its arguments must fit. 1 KiB to 256 MiB. Default: 16 MiB.</summary>
     public int MaxFrameBytes { get; set; } = 16 << 20;

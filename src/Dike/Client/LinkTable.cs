@@ -137,9 +137,15 @@ internal sealed class LinkTable(ClientSettings settings, IClientShell shell, Fun
         return false;
     }
 
-    /// <summary>Takes the node's greeting. False if it is of another cluster; the link is cut then.</summary>
+    /// <summary>Takes the node's greeting. False if it is too old or of another cluster; the link is cut then.</summary>
     public bool TryWelcome(NodeLink link, Welcome welcome, TimeSpan now)
     {
+        if (welcome.Extensions.FeatureLevel < FeatureLevels.Floor)
+        {
+            Cut(link, now, ProtocolRefusal.OfOldNode(welcome.NodeName, welcome.Extensions.FeatureLevel), isRefused: true);
+            return false;
+        }
+
         if (_clusterId == Guid.Empty)
         {
             _clusterId = welcome.ClusterId;

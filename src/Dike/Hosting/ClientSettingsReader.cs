@@ -71,7 +71,6 @@ internal sealed class ClientSettingsReader(DikeClientOptions options) : SectionR
         ["MaxInFlight"] = Number(value => options.MaxInFlight = value),
         ["MaxQueuedBytes"] = Size(value => options.MaxQueuedBytes = value),
         ["MaxWatches"] = Number(value => options.MaxWatches = value),
-        ["StrictArguments"] = Switch(value => options.StrictArguments = value),
         ["MaxFrameBytes"] = Size(value => options.MaxFrameBytes = value),
         ["Secret"] = Secret(value => options.Secret = value),
         ["Token"] = Text(value => options.Token = value),

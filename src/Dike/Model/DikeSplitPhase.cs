@@ -9,7 +9,7 @@ public enum DikeSplitPhase
     /// <summary>Commands wait, while the ring ends its transactions and delivers its messages.</summary>
     Draining = 1,
 
-    /// <summary>Commands and queries wait, while each replica copies the last changes. Below feature level 8 it copies all keys now.</summary>
+    /// <summary>Commands and queries wait, while each replica copies the last changes.</summary>
     Copying = 2,
 
     /// <summary>The new partitions serve the ring.</summary>

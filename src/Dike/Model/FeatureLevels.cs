@@ -166,8 +166,8 @@ internal static class FeatureLevels
     /// <summary>A node captures only chosen parts of a ring, for SQL and exports. Only that node needs it.</summary>
     public const int ChosenParts = 9;
 
-    /// <summary>No cluster runs below this level, which is that of release 0.5. The lower ones are in logs, snapshots and idle groups.</summary>
-    public const int Floor = Splits;
+    /// <summary>No cluster runs below this level, which is that of release 0.6. The lower ones are in logs, snapshots and idle groups.</summary>
+    public const int Floor = SharedLogs;
 
     public const int Newest = OwedWork;
 }

@@ -22,9 +22,6 @@ internal readonly record struct HandshakeExtensions(ushort Protocol, ushort Feat
 
     public NodeLimits? Limits { get; init; }
 
-    /// <summary>The name of a node's culture, between peers. Empty for the invariant one; null from a release before 0.6.</summary>
-    public string? Culture { get; init; }
-
     /// <summary>Whether the node holds its declared rings back until a backup is restored. For clients.</summary>
     public bool AwaitsRestore { get; init; }
 
@@ -51,7 +48,6 @@ internal readonly record struct HandshakeExtensions(ushort Protocol, ushort Feat
                 ["protocol", string value] => extensions with { Protocol = Number("protocol", value) },
                 ["level", string value] => extensions with { FeatureLevel = Number("level", value) },
                 ["token", string value] => extensions with { Token = value },
-                ["culture", string value] => extensions with { Culture = value },
                 ["limits", string value] => extensions with { Limits = NodeLimits.Parse(value) },
                 ["awaits", "restore"] => extensions with { AwaitsRestore = true },
                 _ => extensions,
@@ -66,10 +62,9 @@ internal readonly record struct HandshakeExtensions(ushort Protocol, ushort Feat
     {
         string token = Token is null ? "" : $" token={Token}";
         string limits = Limits is null ? "" : $" limits={Limits}";
-        string culture = Culture is null ? "" : $" culture={Culture}";
         string awaits = AwaitsRestore ? " awaits=restore" : "";
         string line = string.Create(
-            CultureInfo.InvariantCulture, $"{Prefix}protocol={Protocol} level={FeatureLevel}{token}{limits}{culture}{awaits}\n");
+            CultureInfo.InvariantCulture, $"{Prefix}protocol={Protocol} level={FeatureLevel}{token}{limits}{awaits}\n");
         writer.String(line + contracts);
     }
 

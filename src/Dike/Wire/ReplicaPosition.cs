@@ -32,17 +32,8 @@ internal sealed record ReplicaPosition
 
     public long Last { get; init; }
 
-    /// <summary>By this and the following sizes a client estimates the pause of a split.</summary>
-    public long Keys { get; init; }
-
-    public long IdempotencyKeys { get; init; }
-
-    public long Bytes { get; init; }
-
-    public bool IsOnDisk { get; init; }
-
-    /// <summary>Whether a split would copy it before the pause. False below <see cref="FeatureLevels.SplitSets"/>.</summary>
-    public bool CopiesWhileServing { get; init; }
+    /// <summary>Without it, a tool of release 0.6 would count the whole copy into the pause of a split.</summary>
+    public bool CopiesWhileServing { get; init; } = true;
 
     /// <summary>Whether its machine has <see cref="StateScope.Partition"/>.</summary>
     public bool HasOneState { get; init; }

@@ -119,9 +119,6 @@ internal sealed record Scan(ScanKind Kind, string Prefix = "", string After = ""
     /// <summary>Set for the kinds from <see cref="ScanKind.OwnerKey"/> to <see cref="ScanKind.HolderValue"/>.</summary>
     public OwnerQuestion? Owner { get; init; }
 
-    /// <summary>The feature level that a node's build must support. An older one would take the call for malformed, and hang up.</summary>
-    public int Level => Owner is not null || Index is { Filters.IsEmpty: false } ? FeatureLevels.CombinedLookUps : FeatureLevels.Initial;
-
     public bool NamesMethod =>
         ListsValues || Kind is ScanKind.Replica or ScanKind.ValueInFeed or ScanKind.ChosenKeys or ScanKind.OwnerValue or ScanKind.HolderValue;
 

@@ -17,7 +17,7 @@ public sealed class StatusCommandTests
         using var json = new RecordedCommandLine();
         var options = new DikeNodeOptions { Node = { Name = "a", Listen = "127.0.0.1:0", DataDirectory = cli.PathOf("node") } };
         options.StateMachines.Add<SimulatedMachine>(machine => machine.Durability = Durability.Buffered);
-        options.Cluster.MaxFeatureLevel = 7;
+        options.Cluster.MaxFeatureLevel = 8;
         string address;
         await using (DikeNode node = await DikeNode.StartAsync(options, TestContext.Current.CancellationToken))
         {
@@ -32,8 +32,8 @@ public sealed class StatusCommandTests
         Assert.Contains("Buffered", cli.Output, StringComparison.Ordinal);
         using JsonDocument document = JsonDocument.Parse(json.Output);
         Assert.True(document.RootElement.GetProperty("isHealthy").GetBoolean());
-        Assert.Equal(7, document.RootElement.GetProperty("featureLevel").GetProperty("active").GetInt32());
-        Assert.Contains("is not active: node 'a' allows only level 7", cli.Output, StringComparison.Ordinal);
+        Assert.Equal(8, document.RootElement.GetProperty("featureLevel").GetProperty("active").GetInt32());
+        Assert.Contains("is not active: node 'a' allows only level 8", cli.Output, StringComparison.Ordinal);
         JsonElement replica = document.RootElement.GetProperty("nodes")[0].GetProperty("groups")[2];
         Assert.Equal(("Buffered", "Leader", 1), (replica.GetProperty("durability").GetString(), replica.GetProperty("role").GetString(), replica.GetProperty("partition").GetInt32()));
 

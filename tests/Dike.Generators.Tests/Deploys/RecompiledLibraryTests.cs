@@ -78,7 +78,7 @@ public sealed partial class RecompiledLibraryTests
     {
         Assembly upgraded = NewApp.Value;
         _app = OldApp.Value;
-        _configure = options => (options.Release, options.Cluster.MaxFeatureLevel) = (new Version(0, 5), FeatureLevels.WorkflowScopes);
+        _configure = options => (options.Release, options.LoggedLevel) = (new Version(0, 5), FeatureLevels.WorkflowScopes);
         var options = new DikeTestClusterOptions { Nodes = 1, ConfigureNode = Install };
         using var cluster = new VirtualCluster(options, 1, TimeSpan.FromMilliseconds(1));
         cluster.AllowStalls((_, _) => true);

@@ -3,7 +3,6 @@ using Dike.Node.Replicated;
 using Dike.Node.Stored;
 using Dike.Paxos;
 using Dike.Testing.Tests.Deploys;
-using Dike.Wire;
 using static Dike.Testing.Tests.Deploys.DeployScript;
 
 namespace Dike.Node.Tests.Deploys;
@@ -105,20 +104,6 @@ public sealed class LiveCopyTests
         Assert.Contains(run.Log, line => line.Contains("Commands are slowed", StringComparison.Ordinal));
         await run.RollAsync<WideWallet>(run.Nodes[2]);
     });
-
-    [SlowFact]
-    public Task HeldLevel_LogsNoSet() => RunAsync(
-        3,
-        async run =>
-        {
-            await Task.WhenAll(Enumerable.Range(0, Keys).Select(number => run.PayAsync(0, Key(number))));
-            RingCore leader = await BeginAsync(run, untilCopy: false);
-
-            await WatchAsync(run, "the pause", () => leader.Log.Deploy.IsPaused);
-            Assert.Null(leader.Log.Deploy.Pace);
-            await UntilSwitchedAsync(run);
-        },
-        configure: (_, options) => options.Cluster.MaxFeatureLevel = FeatureLevels.Floor);
 
     [SlowFact]
     public Task ValueThatArrivesDuringTheCopy_AndDoesNotMigrate_StopsTheDeploy_UntilItFits() => RunAsync(
@@ -238,14 +223,13 @@ public sealed class LiveCopyTests
         });
 
     /// <summary>Gives the new build its majority, and returns the last replica of the old one.</summary>
-    private static async Task<RingCore> BeginAsync(DeployScript run, bool untilCopy = true)
+    private static async Task<RingCore> BeginAsync(DeployScript run)
     {
-        await (untilCopy ? Task.CompletedTask : run.RollAsync<WideWallet>(run.Nodes[0]));
         await run.Nodes[1].StopAsync();
         await run.WaitAsync(0.2);
         await run.StartAsync<WideWallet>(run.Nodes[1]);
         RingCore leader = ReplicaOn(run.Nodes[2]);
-        await WatchAsync(run, "the copy", () => !untilCopy || leader.Log.Deploy.Pace is not null);
+        await WatchAsync(run, "the copy", () => leader.Log.Deploy.Pace is not null);
         return leader;
     }
 

@@ -14,14 +14,9 @@ public sealed class SignalDeployTests
         await run.Client.Piggy("a").SignalAsync(new Penny(30));
         await run.Client.Piggy("b").SignalAsync(new Penny(70));
         await run.WaitAsync(25);
-        await RaiseAsync(run, 7);
-        DikeException refusal = await Assert.ThrowsAnyAsync<DikeException>(() => run.Client.Piggy("a").StartSaveAsync("ann"));
-        Assert.Contains("Dike:Cluster:MaxFeatureLevel to 8", refusal.Message, StringComparison.Ordinal);
+        await RaiseAsync(run, 8);
         await run.Client.Piggy("sender").OpenAsync("b");
         await run.WaitAsync(3);
-        Assert.Equal(WorkflowPhase.NotStarted, (await run.Client.Piggy("b").StatusAsync()).Phase);
-
-        await RaiseAsync(run, 8);
         Assert.Equal(WorkflowPhase.Running, (await run.Client.Piggy("b").StatusAsync()).Phase);
         await run.Client.Piggy("a").StartSaveAsync("ann");
         await run.WaitAsync(21);
@@ -30,17 +25,12 @@ public sealed class SignalDeployTests
     });
 
     [Fact]
-    public Task ExpiryAtLevel7_WaitsForLevel8_WhoseDeadLetterHasTheSignal() => AtLevelAsync(7, async run =>
+    public Task Expiry_InAGroupThatIsIdleSinceLevel7_RunsAtLevel8_WhoseDeadLetterHasTheSignal() => AtLevelAsync(7, async run =>
     {
         await run.Client.Piggy("a").SignalAsync(new Penny(30));
-        await run.WaitAsync(25);
-        await run.Client.Piggy("fresh").SignalAsync(new Penny(1));
-        await run.Client.Piggy("fresh").StartSaveAsync("bob");
-        await run.WaitAsync(21);
-        Assert.Equal("bob 1", await ResultAsync(run, "fresh"));
-        Assert.Empty(await DeadLettersAsync(run));
-
         await RaiseAsync(run, 8);
+        await run.WaitAsync(25);
+
         DikeOutboxEntry letter = Assert.Single(await DeadLettersAsync(run));
         await run.Client.Piggy("a").StartSaveAsync("ann");
         await run.Client.Admin.RetryOutboxEntryAsync(letter.Id);

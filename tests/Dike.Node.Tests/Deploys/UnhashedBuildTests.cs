@@ -26,7 +26,7 @@ public sealed class UnhashedBuildTests
             Assert.True(run.Switches > switches);
             Assert.DoesNotContain(run.Log, line => line.Contains("also changes", StringComparison.Ordinal));
         },
-        configure: (_, options) => (options.Release, options.Cluster.MaxFeatureLevel) = (new Version(0, 5), FeatureLevels.Floor));
+        configure: (_, options) => (options.Release, options.LoggedLevel) = (new Version(0, 5), FeatureLevels.Splits));
 
     private static void AddUnhashed(StateMachineCollection machines)
     {

@@ -213,7 +213,7 @@ public sealed class WorkflowEditTests
         var code = new UnusedCode(
         [
             .. from outline in WorkflowOutline.Parse(T.WorkflowOutlines)
-               select new BuiltWorkflow(outline.Method, "", []) { Outline = outline, IsRetired = outline.Method != "Go" },
+               select new BuiltWorkflow(outline.Method, "") { Outline = outline, IsRetired = outline.Method != "Go" },
         ]);
         foreach (string key in keys)
         {

@@ -37,7 +37,6 @@ public sealed class AddDikeClientTests
         HostApplicationBuilder builder = Builder(
             "Dike:Client:Endpoints=old",
             "Dike:Client:MaxFrameBytes=1MB",
-            "Dike:Client:StrictArguments=true",
             "ConnectionStrings:Dike=a:1,b:2; timeout = 2s; MaxInFlight=7; Token=abc==; Tls:TrustedCa=ca.pem;");
         builder.Services.Configure<DikeClientOptions>(options => options.MaxInFlight = 8);
         using IHost host = builder.AddDikeClient().AddDikeClient().Build();
@@ -46,7 +45,6 @@ public sealed class AddDikeClientTests
 
         Assert.Equal(("a:1,b:2", TimeSpan.FromSeconds(2), 8), (Assert.Single(read.Endpoints), read.Timeout, read.MaxInFlight));
         Assert.Equal((1 << 20, "abc==", "ca.pem"), (read.MaxFrameBytes, read.Token, read.Tls.TrustedCa));
-        Assert.True(read.StrictArguments);
     }
 
     [Theory]

@@ -44,15 +44,6 @@ public sealed class DeploymentRisksTests
         Assert.Null(OptionsCheck.Invalid(options));
     }
 
-    [Theory]
-    [InlineData("Strict", "AcceptUpgrade")]
-    [InlineData("Client:StrictArguments", "nullable")]
-    public void FormerSwitch_MayOnlyBeTrue(string setting, string wayOut)
-    {
-        Assert.Null(OptionsCheck.Invalid(Read($"{setting}=true")));
-        Assert.Matches($"^Dike:{setting} is false: remove the setting.*{wayOut}", OptionsCheck.Invalid(Read($"{setting}=false")));
-    }
-
     [SlowFact]
     public async Task RelativeDirectory_GetsANewNodeOnlyInDevelopment_AndThenOpensEverywhere()
     {

@@ -6,7 +6,7 @@ using Dike.Wire;
 
 namespace Dike.Node.Tests.Network;
 
-/// <summary>What a node makes of its peers' feature levels. Node "b" runs release 0.5.</summary>
+/// <summary>What a node makes of its peers' feature levels. Node "b" runs release 0.6.</summary>
 public sealed class FeatureFloorTests
 {
     private readonly FeatureGate _gate = new();
@@ -19,15 +19,15 @@ public sealed class FeatureFloorTests
     public void HeldPeer_IsRefused_UntilItReturnsWithTheFloor()
     {
         Assert.False(Peers.Admits("b", 1, build: null));
-        Assert.False(Peers.Admits("b", 1, Offer(6)));
+        Assert.False(Peers.Admits("b", 1, Offer(7)));
         Assert.False(Peers.Admits("b", 1, build: null));
         Peers.Closed("b", 1);
-        Assert.Matches("refuses node 'b', which allows only feature level 6.*MaxFeatureLevel", Assert.Single(Peers.Refusals(["a", "b"])));
+        Assert.Matches("refuses node 'b', which allows only feature level 7.*MaxFeatureLevel", Assert.Single(Peers.Refusals(["a", "b"])));
         Assert.Empty(Peers.Refusals(["a"]));
 
         Peers.Opened("b", 2, FeatureLevels.Floor);
 
-        Assert.True(Peers.Admits("b", 2, Offer(7)));
+        Assert.True(Peers.Admits("b", 2, Offer(8)));
         Assert.True(Peers.Admits("b", 2, build: null));
         Assert.Empty(Peers.Refusals(["a", "b"]));
     }
@@ -35,13 +35,24 @@ public sealed class FeatureFloorTests
     [Fact]
     public void Status_ShowsTheLevelOfAHeldPeer_UntilTheFloorIsLogged()
     {
-        Peers.Admits("b", 1, Offer(6));
-        Assert.Equal(6, _gate.Status.Active);
+        Peers.Admits("b", 1, Offer(7));
+        Assert.Equal(7, _gate.Status.Active);
         Assert.StartsWith("Node 'b' holds it there.", _gate.Status.PendingReason, StringComparison.Ordinal);
 
         _gate.AtLeast(FeatureLevels.Floor);
 
         Assert.Equal(FeatureLevels.Floor, _gate.Status.Active);
+    }
+
+    [Fact]
+    public void PeerThatDoesNotKnowTheLevelYet_IsAdmitted_OnceTheFloorIsLogged()
+    {
+        Assert.False(Peers.Admits("b", 1, Offer(7)));
+
+        _gate.Applied(FeatureLevels.Floor);
+
+        Assert.Empty(Peers.Refusals(["b"]));
+        Assert.True(Peers.Admits("b", 1, Offer(7)));
     }
 
     [Fact]
@@ -57,12 +68,12 @@ public sealed class FeatureFloorTests
     [Fact]
     public void ReplacedLink_NeitherAdmitsNorDismissesItsSuccessor()
     {
-        Peers.Admits("b", 1, Offer(7));
+        Peers.Admits("b", 1, Offer(8));
         Peers.Opened("b", 2, FeatureLevels.Floor);
-        Assert.False(Peers.Admits("b", 1, Offer(7)));
+        Assert.False(Peers.Admits("b", 1, Offer(8)));
         Assert.False(Peers.IsAdmitted("b"));
 
-        Peers.Admits("b", 2, Offer(7));
+        Peers.Admits("b", 2, Offer(8));
         Peers.Closed("b", 1);
 
         Assert.True(Peers.IsAdmitted("b"));
@@ -70,8 +81,8 @@ public sealed class FeatureFloorTests
 
     [Theory]
     [InlineData(FeatureLevels.Floor, null, 1)]
-    [InlineData(FeatureLevels.Floor, 6, 1)]
-    [InlineData(FeatureLevels.Floor, 7, 4)]
+    [InlineData(FeatureLevels.Floor, 7, 1)]
+    [InlineData(FeatureLevels.Floor, 8, 4)]
     [InlineData(FeatureLevels.Newest, null, 4)]
     public void Link_CarriesTheLog_OnlyToAPeerThatAllowsTheFloor(int buildLevel, int? offer, int frames)
     {
@@ -88,27 +99,27 @@ public sealed class FeatureFloorTests
     [Fact]
     public void Node_LeavesTheLeadToAnEarlierPeer_UntilTheClusterHasLoggedTheFloor()
     {
-        _gate.Applied(6);
-        Peers.Admits("b", 1, Offer(6));
+        _gate.Applied(7);
+        Peers.Admits("b", 1, Offer(7));
         Assert.False(_gate.AwaitsFloor);
 
-        Peers.Admits("b", 1, Offer(7));
-        Assert.Equal((true, 6, 7), (_gate.AwaitsFloor, _gate.Reached, _gate.Active));
+        Peers.Admits("b", 1, Offer(8));
+        Assert.Equal((true, 7, 8), (_gate.AwaitsFloor, _gate.Reached, _gate.Active));
 
-        _gate.Applied(7);
+        _gate.Applied(8);
         Assert.False(_gate.AwaitsFloor);
     }
 
     [Theory]
-    [InlineData(8, false, 8, true)]
-    [InlineData(7, true, 7, false)]
-    [InlineData(null, true, 7, true)]
-    [InlineData(null, false, 7, false)]
+    [InlineData(9, false, 9, true)]
+    [InlineData(8, true, 8, false)]
+    [InlineData(null, true, 8, true)]
+    [InlineData(null, false, 8, false)]
     public void AbsentNode_CountsAsTheFloor_AndOnlyANewClusterWaitsForIt(int? offer, bool isNew, int raised, bool waits)
     {
-        _gate.SetBuilds([("a", Offer(8)), ("c", Offer(offer))]);
+        _gate.SetBuilds([("a", Offer(9)), ("c", Offer(offer))]);
 
-        Assert.Equal((raised, waits), (_gate.Support.LowestVersion, _gate.IsAboutToReach(8, expectsAbsent: isNew)));
+        Assert.Equal((raised, waits), (_gate.Support.LowestVersion, _gate.IsAboutToReach(9, expectsAbsent: isNew)));
     }
 
     private static BuildReport? Offer(int? level) => level is null ? null : new([new MachineBuild(DirectoryMachine.WireName, 1, level.Value)]);

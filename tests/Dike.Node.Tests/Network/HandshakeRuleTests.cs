@@ -20,7 +20,7 @@ public sealed class HandshakeRuleTests
     public void Refuse_MemberWithAnotherIncarnation_LeftToTheRoster() => Assert.Null(HandshakeRule.Refuse(Peer("b", 9), _local));
 
     [Theory]
-    [InlineData(FeatureLevels.Initial, 6)]
+    [InlineData(FeatureLevels.Initial, FeatureLevels.Floor - 1)]
     [InlineData(FeatureLevels.Newest, FeatureLevels.Floor)]
     public void Refuse_BuildBelowTheActiveFeatureLevel_RefusedAsPeerOnly(int applied, int supported)
     {
@@ -110,26 +110,6 @@ public sealed class HandshakeRuleTests
 
         Assert.Equal(isAccepted, HandshakeRule.RefuseWelcome(welcome, Cluster) is null);
         Assert.NotNull(HandshakeRule.RefuseWelcome(welcome with { ClusterId = Guid.Empty }, Cluster));
-    }
-
-    [Theory]
-    [InlineData("de-DE", true, 7, true)]
-    [InlineData("en-US", true, 7, false)]
-    [InlineData(null, true, 7, false)]
-    [InlineData("de-DE", false, 7, false)]
-    [InlineData("de-DE", true, null, false)]
-    public void RefuseLevel_AnotherCulture_OnlyWithNewCodeBelowTheLevel(string? culture, bool hasNewCode, int? limit, bool isRefused)
-    {
-        var local = new LocalNode(_local.Identity, "c", [], 1 << 20, () => Cluster)
-        {
-            Features = new(limit),
-            Culture = "en-US",
-            HasNewCode = hasNewCode,
-        };
-
-        string? refusal = HandshakeRule.RefuseLevel("b", HandshakeExtensions.OfThisBuild with { Culture = culture }, local);
-
-        Assert.Equal(isRefused, refusal is not null);
     }
 
     private static Hello Peer(string name, ulong incarnation) =>

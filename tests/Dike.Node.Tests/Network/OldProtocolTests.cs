@@ -16,7 +16,7 @@ public sealed class OldProtocolTests
         await using TestCluster cluster = await TestCluster.StartAsync(1);
         for (ushort protocol = 1; protocol <= 5; protocol++)
         {
-            string why = $"runs Dike 0.4 or earlier (protocol {protocol}), and node 'node-0' needs 0.5 or later (protocol 6). ";
+            string why = $"runs Dike 0.4 or earlier (protocol {protocol}), and node 'node-0' needs protocol 6. ";
             string ofClient = await RefusalAsync(ConnectionRole.Client, protocol);
             Assert.Equal($"the client {why}Upgrade the client's Dike packages, or the tool 'dike', to the release of the nodes", ofClient);
             Assert.Contains(cluster.Logs[0].Lines, line => line.Text.Contains(ofClient, StringComparison.Ordinal));

@@ -79,23 +79,6 @@ public sealed class CultureTests
         Assert.Equal("1,5 1,5 1,5", await cluster.Client.PriceOffer("old").WaitForRunAsync());
     }
 
-    [SlowFact]
-    public async Task NewCode_BelowTheLevel_RefusesAPeerOfAnotherCulture()
-    {
-        await using TestCluster cluster =
-            TestCluster.Make(3, static (_, options) => options.Cluster.MaxFeatureLevel = FeatureLevels.InvariantCulture - 1);
-        await Task.WhenAll(StartAsync(0, German), StartAsync(1, German), StartAsync(2, CultureInfo.InvariantCulture));
-
-        await Eventually.TrueAsync(
-            () => cluster.Logs[2].Lines.Any(line => line.Text.Contains("the culture de-DE", StringComparison.Ordinal)), "the refusal");
-
-        async Task StartAsync(int index, CultureInfo culture)
-        {
-            CultureInfo.CurrentCulture = culture;
-            await cluster.StartNodeAsync(index);
-        }
-    }
-
     private static Task<DikeTestCluster> StartAsync(Func<int?> level) => DikeTestCluster.StartAsync(
         new DikeTestClusterOptions { Nodes = 1 }
             .AddStateMachine<PriceTag>(ring => ring.Partitions = 1)
@@ -103,7 +86,7 @@ public sealed class CultureTests
             .AddStateMachine<PriceOffer>(ring => ring.Partitions = 1)
             .Configure(node =>
             {
-                node.Cluster.MaxFeatureLevel = level();
+                node.LogAt(level());
                 node.Rehearse = false;
             }));
 }

@@ -27,7 +27,7 @@ public sealed class FeatureLevelTests
         int? limit = FeatureLevels.Floor;
         await using TestCluster cluster =
             await TestCluster.StartAsync(3, (index, options) => options.Cluster.MaxFeatureLevel = index == 2 ? limit : null);
-        await WaitAsync(cluster.Client, level => IsHeld(level, "node 'node-2' allows only level 7"));
+        await WaitAsync(cluster.Client, level => IsHeld(level, "node 'node-2' allows only level 8"));
 
         // The directory's first command comes under a leader that has never heard of the absent node's build.
         await Task.WhenAll(Enumerable.Range(0, 3).Select(cluster.StopNodeAsync));
@@ -46,7 +46,7 @@ public sealed class FeatureLevelTests
     [Theory]
     [InlineData(0)]
     [InlineData(1)]
-    [InlineData(6)]
+    [InlineData(7)]
     public async Task Start_LimitBelowTheFloor_IsRefusedWithTheUpgradeStep(int limit)
     {
         await using TestCluster cluster = TestCluster.Make(1, (_, options) => options.Cluster.MaxFeatureLevel = limit);

@@ -38,9 +38,6 @@ internal abstract class Workload
 
     public virtual int Acknowledged => History.Writes.Count(write => write.Outcome == Outcome.Applied);
 
-    /// <summary>Whether the first calls meet a cluster that is held at an earlier release's feature level.</summary>
-    protected bool BeganAtOldLevel { get; private set; }
-
     protected int Seed { get; }
 
     protected LogbookHistory History => field ??= new(HasDaybook ? Shelves.WithDaybook : Shelves.Logbooks);
@@ -59,9 +56,6 @@ internal abstract class Workload
     /// <summary>Whether each start of a node draws its store, whatever the seed.</summary>
     protected virtual bool MixesStores => false;
 
-    /// <summary>The feature level from which some seeds upgrade: the lowest that has their layout.</summary>
-    private int HeldLevel => SharesLog ? FeatureLevels.SharedLogs : FeatureLevels.Floor;
-
     /// <exception cref="DikeTestException">The seed has failed.</exception>
     public virtual async Task RunAsync()
     {
@@ -69,7 +63,6 @@ internal abstract class Workload
         options.ChangesMembership = ChangesMembership;
         options.OnDecided = OnDecided;
         (_isHeld, _isCalm) = (_isHeld && UpgradesDike, options.IsCalm);
-        BeganAtOldLevel = _isHeld;
         int checks = 0;
         Faults.AddRange(await SeededRun.RunAsync(options, Seed, WorkAsync, CheckAllAsync).ConfigureAwait(false));
 
@@ -195,7 +188,7 @@ internal abstract class Workload
 
     private void DrawStart(DikeNodeOptions node)
     {
-        (node.Rehearse, node.Shards, node.Cluster.MaxFeatureLevel) = (false, _random.Next(4), _isHeld ? HeldLevel : null);
+        (node.Rehearse, node.Shards, node.Cluster.MaxFeatureLevel) = (false, _random.Next(4), _isHeld ? FeatureLevels.Floor : null);
 
         // Now and then a handler takes long enough to block its shard.
         node.SimulatedRoundTime = () => TimeSpan.FromMilliseconds(_random.Next(_isWorking && _random.Next(400) == 0 ? 2000 : 8));

@@ -100,9 +100,9 @@ public sealed class FailedTimerTests : BackgroundCluster<Plan>
     [Theory]
     [InlineData(7, 32)]
     [InlineData(8, 40)]
-    public async Task EqualTimers_DoNotMerge(int level, int letters)
+    public async Task EqualTimers_AreAllKept_FromLevel8(int level, int letters)
     {
-        await StartAsync(configure: node => node.Cluster.MaxFeatureLevel = level);
+        await StartAsync(configure: node => node.LogAt(level));
         await Plan.BreakAsync(true);
         DateTimeOffset due = Cluster.Now.AddSeconds(2);
         await Task.WhenAll(Enumerable.Range(0, 40).Select(_ => Plan.AtAsync(due, 1)));
@@ -111,22 +111,7 @@ public sealed class FailedTimerTests : BackgroundCluster<Plan>
 
         await FixAndRetryAsync();
 
-        Assert.Equal(40, (await Plan.BillsAsync()).Length);
-    }
-
-    [Fact]
-    public async Task AtLevel7_TheLeaderHoldsTheTimersThatWouldPassTheCap()
-    {
-        await StartAsync(configure: node => node.Cluster.MaxFeatureLevel = 7);
-        await Plan.BreakAsync(true);
-        await Plan.BurstAsync(5_000);
-        await WaitForWarningAsync("Timers of Bill wait");
-
-        await FixAndRetryAsync();
-
-        Assert.Equal(5_000, (await Plan.BillsAsync()).Length);
-        await WaitAsync(3);
-        Assert.Empty(await WarningsAsync());
+        Assert.Equal(letters, (await Plan.BillsAsync()).Length);
     }
 
     [Fact]

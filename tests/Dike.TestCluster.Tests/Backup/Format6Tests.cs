@@ -70,21 +70,9 @@ public sealed class Format6Tests
         Assert.Equal((6, 6), (Stored[7], (await client.BackUpAsync())[7]));
     }
 
-    [SlowFact]
-    public async Task StoredBackup_BelowLevel8_IsRefusedUnchanged()
-    {
-        await using DikeTestCluster cluster = await StartAsync(level: 7);
-
-        DikeUnavailableException refusal = await Assert.ThrowsAsync<DikeUnavailableException>(() => cluster.Client.RestoreAsync(Stored));
-
-        Assert.Matches("Feature level 8 is not active.*MaxFeatureLevel", refusal.Message);
-        Assert.Equal(Outcome.NotApplied, refusal.Outcome);
-        Assert.Equal(0, await cluster.Client.RoomPartitions().CountAsync());
-    }
-
     private static Task<DikeTestCluster> StartAsync(int level) => DikeTestCluster.StartAsync(new DikeTestClusterOptions { Nodes = 1 }
         .AddStateMachine<Room>(ring => ring.Partitions = 1)
         .AddStateMachine<Raffle>()
         .AddStateMachine<Background.Plan>()
-        .Configure(node => node.Cluster.MaxFeatureLevel = level));
+        .Configure(node => node.LogAt(level)));
 }

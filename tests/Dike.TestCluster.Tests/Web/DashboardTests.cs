@@ -22,7 +22,7 @@ public sealed class DashboardTests
     {
         var options = new DikeTestClusterOptions().AddStateMachine<Account>();
         await using var cluster = await DikeTestCluster.StartAsync(
-            isHeld ? options.Configure(node => node.Cluster.MaxFeatureLevel = 7) : options);
+            isHeld ? options.Configure(node => node.Cluster.MaxFeatureLevel = 8) : options);
         await using WebApplication app = await StartAsync(cluster.Client);
         string[] notes = isHeld ? ["Upgrade unfinished"] : [];
         await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(5));

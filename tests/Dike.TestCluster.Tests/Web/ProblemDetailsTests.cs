@@ -146,21 +146,6 @@ public sealed class ProblemDetailsTests
             usesHandler);
     }
 
-    [Fact]
-    public async Task LenientSettings_StopTheStart_AndNameTheirWayOut()
-    {
-        await using WebApplication accepted = await StartAsync(http => http.HideInternals = http.TreatWarningsAsErrors = true);
-
-        Assert.Matches("failureCode", await RefusalOfAsync(StartAsync(http => http.HideInternals = false)));
-        Assert.Matches("SuppressWarning", await RefusalOfAsync(StartAsync(http => http.TreatWarningsAsErrors = false)));
-        Assert.Matches("Idempotency-Key", await RefusalOfAsync(StartAsync(_ => { }, showsIds: true)));
-
-        static Task<WebApplication> StartAsync(Action<DikeHttpOptions> configure, bool showsIds = false) => TestApp.StartAsync(
-            "Production", services => services.AddDikeProblemDetails(one => one.IncludeCommandId = showsIds).Configure(configure), _ => { });
-
-        static async Task<string> RefusalOfAsync(Task start) => (await Assert.ThrowsAsync<OptionsValidationException>(() => start)).Message;
-    }
-
     [Theory]
     [InlineData("Production")]
     [InlineData("Development")]

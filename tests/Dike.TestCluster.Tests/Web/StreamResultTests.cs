@@ -101,7 +101,7 @@ public sealed class StreamResultTests
     [Fact]
     public async Task BelowItsLevel_ADeletionLeavesNoEntry()
     {
-        await using PurseApp app = await StartRoomsAsync(options => options.Configure(node => node.Cluster.MaxFeatureLevel = 7));
+        await using PurseApp app = await StartRoomsAsync(options => options.Configure(node => node.LogAt(7)));
         await app.Cluster.Client.Room("a").LeaveAsync(erases: false);
 
         using StreamReader stream = await OpenAsync(app, "/rooms/a/events");

@@ -24,7 +24,7 @@ public abstract class OwedWorkCluster : IAsyncDisposable
     }
 
     protected async Task StartAsync(int nodes = 1, int? level = null) => Cluster = await DikeTestCluster.StartAsync(
-        new DikeTestClusterOptions { Nodes = nodes }.Configure(node => node.Cluster.MaxFeatureLevel = level)
+        new DikeTestClusterOptions { Nodes = nodes }.Configure(node => node.LogAt(level))
             .AddStateMachine<Pledge>().AddStateMachine<Loan>(ring => ring.Partitions = 1)
             .AddStateMachine<Cashbox>(ring => ring.Partitions = 1).AddStateMachine<Purse>(ring => ring.Partitions = 1));
 

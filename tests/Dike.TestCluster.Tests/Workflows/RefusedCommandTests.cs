@@ -214,7 +214,7 @@ public sealed class RefusedCommandTests : IAsyncDisposable
             .AddStateMachine<Berth>(ring => ring.Partitions = 1).AddStateMachine<Cashbox>(ring => ring.Partitions = 1)
             .AddStateMachine<Voyage>(ring => ring.Partitions = 1).AddStateMachine<Crawl>(ring => ring.Partitions = 1)
             .AddUniqueValues(ring => ring.Partitions = 1)
-            .Configure(node => node.Cluster.MaxFeatureLevel = _level).Configure(node => configure?.Invoke(node)));
+            .Configure(node => node.LogAt(_level)).Configure(node => configure?.Invoke(node)));
         await _cluster.Client.Berth("ann").StartBookAsync(Way.AtTheStart, Taken);
     }
 

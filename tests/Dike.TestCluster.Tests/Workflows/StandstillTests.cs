@@ -258,7 +258,7 @@ public sealed class StandstillTests : IAsyncDisposable
     {
         _cluster = await DikeTestCluster.StartAsync(new DikeTestClusterOptions { Nodes = nodes }
             .AddStateMachine<Venture>(ring => ring.Partitions = 1).AddStateMachine<Cashbox>(ring => ring.Partitions = 1)
-            .Configure(node => node.Cluster.MaxFeatureLevel = _level));
+            .Configure(node => node.LogAt(_level)));
         await Bob.StartTryAsync(hitch);
         await _cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(5));
     }

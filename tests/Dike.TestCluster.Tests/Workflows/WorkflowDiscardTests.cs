@@ -28,7 +28,11 @@ public sealed class WorkflowDiscardTests : Background.BackgroundCluster<Chore>
     public async Task Discard_FailsTheStep(Snag snag)
     {
         // At level 7 and without room for timers, the command that reaches a delay becomes a dead letter.
-        await StartAsync(nodes: 3, node => (node.Limits.MaxTimers, node.Cluster.MaxFeatureLevel) = (0, 7));
+        await StartAsync(nodes: 3, node =>
+        {
+            node.Limits.MaxTimers = 0;
+            node.LogAt(7);
+        });
         IChore chore = Cluster.Client.Chore("parent");
         await chore.StartRunAsync(snag);
         await WaitAsync(3);

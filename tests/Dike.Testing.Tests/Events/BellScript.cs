@@ -7,7 +7,7 @@ namespace Dike.Testing.Tests.Events;
 internal static class BellScript
 {
     public static Task RunAsync(Func<DeployScript, Task> script, Action<DikeNodeOptions>? configure = null, int nodes = 1, int? level = null) =>
-        DeployScript.RunAsync(nodes, configure: (_, node) => node.Cluster.MaxFeatureLevel = level, script: async run =>
+        DeployScript.RunAsync(nodes, configure: (_, node) => node.LogAt(level), script: async run =>
         {
             run.Configure = (_, node) => configure?.Invoke(node);
             await run.DeployAsync<Bell>();

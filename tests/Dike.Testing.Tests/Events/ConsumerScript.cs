@@ -19,7 +19,7 @@ public abstract class ConsumerScript
     /// <summary>Whether they register it without choosing a start.</summary>
     protected bool HasDefaultStart { get; set; }
 
-    protected int? MaxFeatureLevel { get; set; }
+    protected int? Level { get; set; }
 
     protected IDikeAdmin Admin => Run.Client.Admin;
 
@@ -36,7 +36,7 @@ public abstract class ConsumerScript
         {
             node.StateMachines.OptionsOf(nameof(Bell)).Partitions = partitions;
             node.StateMachines.OptionsOf(nameof(Bell)).MaxEventBytes = 4 << 10;
-            node.Cluster.MaxFeatureLevel = MaxFeatureLevel;
+            node.LogAt(Level);
             if (Start is { } start)
             {
                 node.StateMachines.AddConsumer<Bell, Listener>("ear", ear => ear.Start = start);
@@ -47,7 +47,7 @@ public abstract class ConsumerScript
             }
         },
         nodes,
-        MaxFeatureLevel);
+        Level);
 
     protected Task IdleAsync() => new IdleWait(Run.Cluster).RunAsync();
 

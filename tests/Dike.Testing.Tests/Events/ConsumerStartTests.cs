@@ -66,7 +66,7 @@ public sealed class ConsumerStartTests : ConsumerScript
     [Fact]
     public Task HeldConsumer_AtLevel7_TakesNoLaterStart()
     {
-        MaxFeatureLevel = 7;
+        Level = 7;
         return RunAsync(async () =>
         {
             await AddHeldAsync();

@@ -139,7 +139,7 @@ public sealed class HandlerSettingsTests
         IConfiguration list = new ConfigurationBuilder().AddInMemoryCollection([new($"{Tea}:0", "5")]).Build();
         await using DikeTestCluster cluster = await StartAsync(node =>
         {
-            node.Cluster.MaxFeatureLevel = level;
+            node.LogAt(level);
             node.StateMachines.OptionsOf("Stall").Settings = list.GetSection("Shop");
         });
 

@@ -76,7 +76,7 @@ public sealed class IndexLimitTests
         int? level = 7;
         await using DikeTestCluster cluster = await StartAsync<Article>(isOnDisk, nodes: 1, node =>
         {
-            node.Cluster.MaxFeatureLevel = level;
+            node.LogAt(level);
             node.StateMachines.Find(nameof(Article))!.MostIndexedItems = 10;
         });
         IArticle article = cluster.Client.Article("a");

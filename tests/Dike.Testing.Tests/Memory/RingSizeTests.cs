@@ -1,5 +1,4 @@
 using Dike.Testing.Workloads;
-using Dike.Wire;
 
 #pragma warning disable xUnit1051 // Virtual time bounds every call.
 
@@ -99,15 +98,6 @@ public sealed class RingSizeTests
 
         Assert.Equal((null, true), (size.LargestKeys.Single().Key, size.HidesKeys));
         Assert.InRange(size.LargestKeys[0].Bytes, 3_000, 3_000 + Overhead);
-    }
-
-    [Fact]
-    public async Task ClusterThatMayHaveOlderNodes_IsNotAsked()
-    {
-        await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(
-            new DikeTestClusterOptions { Nodes = 1 }.AddRing<Silo>().Configure(node => node.Cluster.MaxFeatureLevel = FeatureLevels.Floor));
-
-        Assert.Empty(await cluster.Client.Admin.GetRingSizesAsync());
     }
 
     [SlowTheory]

@@ -8,23 +8,21 @@ public sealed class FirstCommandTests
 {
     /// <summary>A new cluster has its rings a moment before it has its level. The limit makes that moment last until the restart.</summary>
     [Theory]
-    [InlineData(1, null)]
-    [InlineData(2, null)]
-    [InlineData(3, null)]
-    [InlineData(1, FeatureLevels.SharedLogs)]
-    [InlineData(2, FeatureLevels.SharedLogs)]
-    public async Task FirstCommandOfAGroup_WaitsForTheLevelThatIsAboutToCome(int seed, int? laterLimit)
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task FirstCommandOfAGroup_WaitsForTheLevelThatIsAboutToCome(int seed)
     {
         int? limit = FeatureLevels.Floor;
         var options = new DikeTestClusterOptions { Nodes = 1, Seed = seed, ConfigureNode = (_, node) => node.Cluster.MaxFeatureLevel = limit };
         await using DikeTestCluster cluster = await DikeTestCluster.StartAsync(options.AddStateMachine<LevelProbe>());
         await cluster.Nodes[0].KillAsync();
-        limit = laterLimit;
+        limit = null;
 
         Task<int>[] levels = [.. Enumerable.Range(0, 8).Select(key => cluster.Client.LevelProbe($"{key}").ReadAsync())];
         await cluster.Nodes[0].RestartAsync();
 
-        Assert.All(await Task.WhenAll(levels), level => Assert.Equal(laterLimit ?? FeatureLevels.Newest, level));
+        Assert.All(await Task.WhenAll(levels), level => Assert.Equal(FeatureLevels.Newest, level));
     }
 }
 

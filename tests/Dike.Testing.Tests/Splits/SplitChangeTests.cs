@@ -75,18 +75,6 @@ public sealed class SplitChangeTests : SplitCluster
         await AssertChangedAsync(answers);
     }
 
-    [SlowFact]
-    public async Task BelowLevel8_TheCopyFollowsTheSeal_AndHasNoChangeSets()
-    {
-        await StartAsync<DayPass>(configure: node => node.Cluster.MaxFeatureLevel = 7);
-        await OnAllAsync(key => Client.DayPass(key).UseAsync());
-
-        await SplitAsync(4, nameof(DayPass));
-
-        Assert.DoesNotContain(Cluster.Cluster.Replicas, replica => replica.Log.Snapshots.Format == ContentFormat.WithChanges);
-        Assert.All(await OnAllAsync(key => Client.DayPass(key).UseAsync()), uses => Assert.Equal(2, uses));
-    }
-
     /// <returns>The split, once every replica has copied its snapshot.</returns>
     private async Task<Task> CopyAsync()
     {

@@ -202,16 +202,15 @@ public sealed class SplitOperationTests : SplitCluster
     }
 
     [Fact]
-    public async Task AtLevel7_AnotherKeyStillAnswersATicket_SoItsRingIsNotSplit()
+    public async Task AtLevel7_AnotherKeyStillAnswersATicket()
     {
-        await StartAsync(configure: node => node.Cluster.MaxFeatureLevel = 7);
+        await StartAsync(configure: node => node.LogAt(7));
         await BalanceAsync();
         Task<int> reply = Client.Stall("a", new() { Timeout = TimeSpan.FromMinutes(1) }).WaitAsync();
         await SettleAsync();
         await Client.Stall("a").HandOverAsync("b", 1);
 
         Assert.Equal(1, await reply);
-        await AssertRefusedAsync("split-cancelled", "Below feature level 8");
     }
 
     [Fact]

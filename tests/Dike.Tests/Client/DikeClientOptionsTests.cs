@@ -9,7 +9,6 @@ public sealed class DikeClientOptionsTests
     {
         await AssertRefusedAsync(new() { Timeout = TimeSpan.Zero }, "Timeout is 00:00:00: give more than zero and at most 01:00:00");
         await AssertRefusedAsync(new() { Timeout = TimeSpan.FromHours(2) }, "Timeout is 02:00:00");
-        await AssertRefusedAsync(new() { StrictArguments = false }, "StrictArguments is false: remove the setting");
         await AssertRefusedAsync(new() { MaxInFlight = 0 }, "MaxInFlight is 0: give 1 to 1048576");
         await AssertRefusedAsync(new() { MaxQueuedBytes = -1 }, "MaxQueuedBytes is -1: give 0 to 1073741824");
         await AssertRefusedAsync(new() { MaxFrameBytes = 1023 }, "MaxFrameBytes is 1023: give 1024 to 268435456");

@@ -328,7 +328,7 @@ public sealed class DikeClientTests
             () => DikeClient.ConnectAsync([node.Address], new DikeClientOptions { Timeout = TimeSpan.FromSeconds(1) }).WaitAsync(Bound.Time));
 
         Assert.EndsWith(
-            $"node 'a' speaks protocol {spoken}, so it runs Dike 0.4 or earlier. Upgrade the nodes to 0.5 or later. "
+            $"node 'a' speaks protocol {spoken}, so it runs Dike 0.4 or earlier. Upgrade the nodes to 0.6 or later. "
             + "Until then, use a client or tool of their release. Nothing was sent.",
             error.Message,
             StringComparison.Ordinal);

@@ -7,41 +7,22 @@ using MemoryPack;
 
 namespace Dike.Tests.Client;
 
-/// <summary>A node of release 0.5 gets no scan that it does not know.</summary>
+/// <summary>A client works with nodes of the previous release, and refuses earlier ones.</summary>
 public sealed class OlderNodeLookUpTests
 {
-    private static readonly MethodContract Read = new(5, "Read", IsQuery: true, Consistency.Linearizable, "() -> int");
-    private static readonly KeyedRequest Request = new("Counter", "Counter", Read, Read.Consistency, "*", default, null) { Timeout = Bound.Time };
     private static readonly UniqueRule Rule = new("Path", "exact _parent:String _name:String");
 
     private readonly ConcurrentQueue<Call> _calls = new();
 
     [Fact]
-    public async Task CombinedLookUp_NamesTheLevel()
+    public async Task NodeOfRelease05_IsRefusedWithTheRemedy()
     {
-        await using ScriptedNode node = StartNode();
-        await using DikeClient client = await DikeClient.ConnectAsync([node.Address]);
-        var query = new IndexQuery(new IndexDefinition("ByCount", "_count:Int32"), [1]);
-        var scan = new IndexScan<string>(client.Shell, Request, ScanKind.IndexKeys, query.And(query), static (key, _) => key, default);
+        await using var node = new ScriptedNode("a") { Extensions = new(Protocols.Oldest, FeatureLevels.Floor - 1) };
 
-        var error = await Assert.ThrowsAsync<PartitionsFailedException>(scan.CountAsync);
+        DikeConfigurationException error = await Assert.ThrowsAsync<DikeConfigurationException>(
+            () => DikeClient.ConnectAsync([node.Address], new DikeClientOptions { Timeout = TimeSpan.FromSeconds(1) }).WaitAsync(Bound.Time));
 
-        Assert.Matches("needs feature level 8.*upgrade it", Assert.IsType<ContractMismatchException>(error.Errors[0]).Message);
-        Assert.Empty(_calls);
-    }
-
-    [Fact]
-    public async Task Owner_IsReadByTheCallsOfThatRelease()
-    {
-        await using ScriptedNode node = StartNode();
-        await using DikeClient client = await DikeClient.ConnectAsync([node.Address]);
-        var calls = new UniqueCalls(client.Shell, Bound.Time, TestContext.Current.CancellationToken);
-
-        DikeKeyResult<ReadOnlyMemory<byte>>? owner =
-            await new OwnerLookup(calls, Request, Rule, Rule.HashOf(["a", "b"])!, runsQuery: true).RunAsync();
-
-        Assert.Equal(("ann", "ann"), (owner!.Key, Encoding.UTF8.GetString(owner.Value.Span)));
-        Assert.DoesNotContain(_calls, call => call.Scan?.Owner is not null);
+        Assert.Matches("node 'a' supports only level 7, so it runs Dike 0.5.*Upgrade the nodes to 0.6 or later", error.Message);
     }
 
     [Fact]

@@ -5,7 +5,7 @@ namespace Dike.Tests.Splits;
 
 public sealed class SplitPauseTests
 {
-    private static readonly ReplicaPosition Large = new() { Node = "a", Keys = 1_000_000, Bytes = 20 << 20 };
+    private static readonly ReplicaPosition Replica = new() { Node = "a" };
 
     [Fact]
     public void EmptyRing_StillPausesBriefly() => Assert.InRange(SplitPause.Estimate([], 4), TimeSpan.FromMilliseconds(1), TimeSpan.FromSeconds(2));
@@ -13,30 +13,12 @@ public sealed class SplitPauseTests
     [Fact]
     public void BusiestNode_SetsThePause()
     {
-        Assert.Equal(Of(Large), Of(Large, Large with { Node = "b" }, Large with { Node = "c", Keys = 1 }));
-        Assert.True(Of(Large, Large) > Of(Large));
+        Assert.Equal(Of(Replica), Of(Replica, Replica with { Node = "b" }, Replica with { Node = "c" }));
+        Assert.True(Of(Replica, Replica) > Of(Replica));
     }
 
     [Fact]
-    public void Pause_GrowsWithKeysAndBytes_AndOnDisk()
-    {
-        ReplicaPosition[] slower = [Large with { Keys = 2_000_000 }, Large with { Bytes = 1 << 30 }, Large with { IsOnDisk = true }];
-
-        Assert.All(slower, replica => Assert.True(Of(replica) > Of(Large)));
-    }
-
-    [Fact]
-    public void CopyWhileServing_PausesForItsChildren_WhateverTheSize()
-    {
-        ReplicaPosition serving = Large with { CopiesWhileServing = true };
-
-        Assert.Equal(Of(serving with { Keys = 0, Bytes = 0 }), Of(serving with { Bytes = 1 << 30, IsOnDisk = true }));
-        Assert.True(SplitPause.Estimate([serving], 64) > Of(serving));
-    }
-
-    [Fact]
-    public void IdempotencyKeys_CountOnceForEachChild() =>
-        Assert.Equal(Of(Large), Of(Large with { Keys = 0, IdempotencyKeys = Large.Keys / 4 }));
+    public void Pause_GrowsWithTheChildren() => Assert.True(SplitPause.Estimate([Replica], 64) > Of(Replica));
 
     private static TimeSpan Of(params ReplicaPosition[] replicas) => SplitPause.Estimate(replicas, 4);
 }

@@ -46,8 +46,8 @@ public sealed class NegotiationTests
         var hello = (Hello)FrameCodec.Read(FrameKind.Hello, Convert.FromHexString(FrameCodecGoldenTests.Golden(file)));
 
         Assert.Equal(
-            $"node 'dike-0' runs Dike 0.4 or earlier (protocol {protocol}), and node 'a' needs 0.5 or later (protocol 6). Stop all nodes, "
-            + "copy their data directories, and start them all with the new Dike. Or first upgrade them one by one to 0.5",
+            $"node 'dike-0' runs Dike 0.4 or earlier (protocol {protocol}), and node 'a' needs protocol 6. Stop all nodes, "
+            + "copy their data directories, and start them all with the new Dike. Or first upgrade them one by one to 0.5, and then to 0.6",
             ProtocolRefusal.Of(hello, "a"));
     }
 

@@ -40,7 +40,6 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
         static (_, ref call) => call.Node?.RefuseWithoutMemory(call),
         static (_, ref call) => call.Node?.RefuseWithFullSessions(call),
         static (_, ref call) => RefuseBeforeLevel(call),
-        static (group, ref call) => group.Signals.Refuse(call),
         static (group, ref call) => group.Outbox.Refuse(call),
         static (group, ref call) => group.Steps.RefuseProcedure(call),
         static (_, ref call) => RefuseIdempotencyKey(call),
@@ -62,8 +61,6 @@ internal sealed class CallAdmission(PendingCommands commands, Responder responde
     public required OutboxLimit Outbox { get; init; }
 
     public required StepAdmission Steps { get; init; }
-
-    public required EarlySignalHold Signals { get; init; }
 
     public required TransactionJob Transactions { get; init; }
 

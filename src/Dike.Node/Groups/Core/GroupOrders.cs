@@ -10,7 +10,8 @@ namespace Dike.Node.Groups;
 /// What an operator or the journal may order of one replica, and why it cannot be done where it cannot. An order that is taken has begun, and no more; what comes of it shows in the group.
 /// Called by the <see cref="LogCore"/>.
 /// </summary>
-internal sealed class GroupOrders(Replica replica, GroupMembers members, ApplyLoop loop, Proposer proposer, Leadership leadership, Progress progress, GroupSnapshots snapshots)
+internal sealed class GroupOrders(
+    Replica replica, GroupMembers members, ApplyLoop loop, Leadership leadership, Progress progress, GroupSnapshots snapshots)
 {
     /// <summary>What is known here of a slot.</summary>
     public SlotView See(Slot slot) =>
@@ -81,11 +82,6 @@ internal sealed class GroupOrders(Replica replica, GroupMembers members, ApplyLo
             BallotRank = ((long)accepted.Priority << 32) | accepted.Owner.Value,
             Decided = replica.Decided.Value,
             Last = replica.Last.Value,
-            Keys = ring.States.Count,
-            IdempotencyKeys = ring.Sessions.Idempotency.Count,
-            Bytes = ring.Tables.Disk is null ? ring.States.StoredBytes : ring.Tables.DiskBytes,
-            IsOnDisk = ring.Tables.Disk is not null,
-            CopiesWhileServing = proposer.ClusterLevel >= FeatureLevels.SplitSets,
             HasOneState = ring.Contract.Scope == StateScope.Partition,
         };
     }

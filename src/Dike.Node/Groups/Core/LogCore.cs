@@ -90,7 +90,7 @@ internal sealed class LogCore
             Move = Move,
             Skips = new SkipPoll(replica, Loop, proposer, options),
         };
-        Orders = new GroupOrders(replica, Members, Loop, proposer, Leadership, Progress, Snapshots);
+        Orders = new GroupOrders(replica, Members, Loop, Leadership, Progress, Snapshots);
         _turn = new LeaderTurn(_rings, Progress, Leadership, Resting);
         Snapshots.Format = state?.Format ?? default;
     }

@@ -16,11 +16,6 @@ internal sealed class StepAdmission(List<RingCore> rings)
             return null;
         }
 
-        if (Math.Max(call.AppliedRing.Tables.Level, call.Options.ClusterLevel()) < FeatureLevels.Procedures)
-        {
-            return Answer.Of(call.Ticket, ProcedureResults.TooEarly(default));
-        }
-
         RingCore? ring = null;
         foreach (ProcedureUse use in procedure.Uses)
         {

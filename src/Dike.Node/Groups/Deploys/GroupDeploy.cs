@@ -189,7 +189,7 @@ internal sealed class GroupDeploy
         long stateBytes = _snapshots.StateBytes + _replica.LogBytes;
         RecordTable tables = _loop.AppliedRing.Tables;
         long storedBytes = tables.All.Sum(static table => table.States.StoredBytes);
-        bool copies = _options.ClusterLevel() >= FeatureLevels.LoggedSets && tables.Level >= FeatureLevels.Floor && !_avoidsSets
+        bool copies = tables.Level >= FeatureLevels.Splits && !_avoidsSets
             && Math.Max(stateBytes, storedBytes) > _options.LastSetBytes / CopyPace.TinyShare;
         if (_copy is null && copies && successor != 0 && !IsPaused && !_pause.IsResting && _loop.AppliedLog.IsBetweenBatches)
         {

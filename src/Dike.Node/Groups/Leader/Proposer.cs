@@ -54,8 +54,6 @@ internal sealed class Proposer(
     /// <summary>How many entries may be proposed now, so that a copy can catch up.</summary>
     public int Allowance => replica.IsLeader && FindPace() is { } pace ? pace.Allowance : int.MaxValue;
 
-    public int ClusterLevel => options.ClusterLevel();
-
     public GroupClock Clock { get; } = host?.Clock ?? new(replica, applier);
 
     /// <summary>Whether this leader has proposed a version that is not applied yet, as it does before a group's first command.</summary>
@@ -65,8 +63,6 @@ internal sealed class Proposer(
     public bool HoldsWork { get; set; }
 
     public RevisionPlan Revisions { get; } = new(replica, applier, options, host?.Revisions);
-
-    public EarlySignalHold Signals { get; } = new(replica, applier, options);
 
     /// <summary>Hashes the state behind the commands that are gathered so far in this turn and those that come in the rest of it.</summary>
     public void AddStateCheck(ulong checkId) => _stateChecks.Add(checkId);
@@ -95,6 +91,8 @@ internal sealed class Proposer(
     /// <returns>The slot that it is going to get.</returns>
     public Slot AddDue(in LogEntry entry, in Moment now, GroupOutputs outputs)
     {
+        // Under the rules of an idle group's old level, a timer or a received message could delete signals and dead letters.
+        RaiseLevel(hasWork: true, now, outputs);
         Add(entry, null, now, outputs);
         return replica.Last + _entries.Count;
     }
@@ -250,7 +248,8 @@ internal sealed class Proposer(
     {
         // A revision's entry raises the level only part of the way. A message that needs more would fail, and a result could not be erased.
         if (hasWork && options.ClusterLevel() is >= FeatureLevels.Records and int level && level > applier.Tables.Level
-            && (!Revisions.IsExtending || level > FeatureLevels.Revisions))
+            && (!Revisions.IsExtending || level > FeatureLevels.Revisions)
+            && !_entries.Exists(static entry => entry.Kind == LogEntryKind.RaiseLevel))
         {
             Add(LogEntry.RaiseLevel(level), null, now, outputs);
         }
@@ -281,10 +280,7 @@ internal sealed class Proposer(
         {
             foreach (LogEntry entry in command.FollowUps(self))
             {
-                if (entry.Kind != LogEntryKind.Receive || !Signals.Holds(entry.Key, command: null, LogTimeAt(now)))
-                {
-                    Add(entry, null, now, outputs);
-                }
+                Add(entry, null, now, outputs);
             }
         }
     }

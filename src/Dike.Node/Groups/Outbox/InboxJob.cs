@@ -41,7 +41,7 @@ internal sealed class InboxJob(Replica replica, AppliedRing applier, Proposer pr
 
     /// <summary>A key for each item that can run.</summary>
     private IEnumerable<string> FindNext(long logTime) => applier.Outbox.Receivers
-        .Where(receiver => !applier.Transactions.IsLocked(receiver.Key) && !proposer.Signals.Holds(receiver.Key, command: null, logTime))
+        .Where(receiver => !applier.Transactions.IsLocked(receiver.Key))
         .Where(receiver => !applier.Commands.Waits.IsBlocked(WaitId.OfInbox(receiver.Key), logTime))
         .SelectMany(receiver => Enumerable.Repeat(receiver.Key, receiver.Count)).Take(MostAtOnce);
 }

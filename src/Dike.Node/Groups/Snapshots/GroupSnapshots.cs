@@ -498,7 +498,6 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
 
         if (written.IsHead)
         {
-            type.Disk?.NoteLevel(options.ClusterLevel());
             _fetch.ExpectRecords(type);
         }
 

@@ -1,7 +1,6 @@
 using Dike.Node.Groups.Messages;
 using Dike.Node.Replicated;
 using Dike.Paxos;
-using Dike.Wire;
 
 namespace Dike.Node.Groups.Snapshots;
 
@@ -29,8 +28,7 @@ internal sealed class SnapshotDemand(Replica replica, GroupSnapshots snapshots, 
             return obstacle;
         }
 
-        bool asksLeader = snapshots.Spacing.Bytes > 0 && proposer.ClusterLevel >= FeatureLevels.AskedLogCuts
-            && replica.Leader != ReplicaId.None && replica.Leader != replica.Self.Id;
+        bool asksLeader = snapshots.Spacing.Bytes > 0 && replica.Leader != ReplicaId.None && replica.Leader != replica.Self.Id;
         _asks = _dueWhenAsked == applier.Log.Schedule.LastDue ? _asks + 1 : 0;
         if (_asks >= (asksLeader ? AsksForLargeState : 1))
         {

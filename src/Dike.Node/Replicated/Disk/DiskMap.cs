@@ -76,9 +76,8 @@ internal sealed class DiskMap(DiskRecords disk, byte space, Layer? frozen = null
         ArrayPool<byte>.Shared.Return(joined);
     }
 
-    /// <summary>Begins a state that is written piece by piece. Null if states are not cut.</summary>
-    public StateCutter? BeginCut(ReadOnlySpan<byte> key, long changed, int length) =>
-        disk.CutsStates ? new StateCutter(disk, StoredKey(key), frozen!, changed, length) : null;
+    /// <summary>Begins a state that is written piece by piece.</summary>
+    public StateCutter BeginCut(ReadOnlySpan<byte> key, long changed, int length) => new(disk, StoredKey(key), frozen!, changed, length);
 
     public void Remove(ReadOnlySpan<byte> key)
     {

@@ -32,9 +32,6 @@ internal sealed class DiskRecords(LayerLease top)
     /// <summary>Whether a full disk fails a write. Decided commands cannot fail, so their changes wait in memory instead.</summary>
     public bool IsLoading { get; set; }
 
-    /// <summary>Whether large states are written as a <see cref="CutState"/>.</summary>
-    public bool CutsStates => top.Group.Disk.CutsStates;
-
     /// <summary>Empty if the key has no record.</summary>
     public ReadOnlyMemory<byte> Find(ReadOnlySpan<byte> key)
     {
@@ -106,7 +103,7 @@ internal sealed class DiskRecords(LayerLease top)
             return;
         }
 
-        if (key[0] == RecordSpace.States && value.Length > top.Group.Disk.PageBytes && CutsStates)
+        if (key[0] == RecordSpace.States && value.Length > top.Group.Disk.PageBytes)
         {
             PutCut(key, value, frozen ?? Top);
         }

@@ -104,9 +104,6 @@ internal abstract class MachineType
 
     public bool HasUniqueRules => Contract.UniqueRules.Length > 0;
 
-    /// <summary>Whether its workflow awaits a signal.</summary>
-    public bool HasSignals { get; protected init; }
-
     public virtual ImmutableArray<EffectPolicy> Effects => [];
 
     /// <summary>Whether some command is undone by running others again.</summary>
@@ -145,9 +142,6 @@ internal abstract class MachineType
 
     /// <summary>The message by which its workflow gives a parent an outcome without a value.</summary>
     public virtual CommandRequest AnswerParent(WorkflowParent parent, AskResult outcome) => throw new NotSupportedException("It has no workflow.");
-
-    /// <inheritdoc cref="WorkflowEngine{T}.HasOverdueSignal"/>
-    public virtual bool HasOverdueSignal(object machine, long time) => false;
 
     /// <summary>The feature level that a state from a backup needs, in this build's layout. Only a workflow's history needs one.</summary>
     public virtual int LevelOf(ReadOnlySpan<byte> state) => FeatureLevels.Initial;
@@ -279,7 +273,6 @@ internal sealed class MachineType<T> : MachineType
     public MachineType()
     {
         Guards = T.VersionGuards;
-        HasSignals = _workflow is { HasSignals: true };
     }
 
     public override MachineContract Contract { get; } = T.Contract;
@@ -300,7 +293,7 @@ internal sealed class MachineType<T> : MachineType
         { HasWorkflow: true } when T.WorkflowOutlines.Length == 0 => "the outlines of its workflow",
         { HasWorkflow: true } when !BlockTable.AreListedIn(Assembly) || !BlockTable.AreCheckedIn(Assembly) =>
             "the list of its workflow's catch and finally blocks",
-        { HasSignals: true, _workflow.Signals.Count: 0 } => "the commands of its workflow's signals",
+        { _workflow: { HasSignals: true, Signals.Count: 0 } } => "the commands of its workflow's signals",
         _ => null,
     };
 
@@ -338,8 +331,6 @@ internal sealed class MachineType<T> : MachineType
             throw new MigrationException(refusal);
         }
     }
-
-    public override bool HasOverdueSignal(object machine, long time) => _workflow?.HasOverdueSignal((T)machine, time) == true;
 
     public override string? FindOwedByWorkflow(object machine, CommandContext context) =>
         _workflow is null ? null : WorkflowLifetime<T>.FindOwed(_workflow, (T)machine, context);

@@ -61,7 +61,7 @@ internal static class TimerRunner
     }
 
     /// <summary>Whether it runs again after a failure: a schedule does, and so does a key's expiry.</summary>
-    public static bool Repeats(PendingTimer timer, AppliedRing applier) => timer.Every is not null || timer.Method == applier.Expiry?.Method;
+    private static bool Repeats(PendingTimer timer, AppliedRing applier) => timer.Every is not null || timer.Method == applier.Expiry?.Method;
 
     /// <summary>That is no decision of the machine, so it leaves a dead letter, as it does where a leader claims the value.</summary>
     private static bool HasMetTakenValue(StoredResult result, in SystemContext context) =>

@@ -1,7 +1,6 @@
 using Dike.Node.Stored;
 using Dike.Paxos;
 using Dike.Wire;
-using Dike.Workflows;
 
 namespace Dike.Node.Replicated;
 
@@ -123,11 +122,9 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
         States.KeepsRecords = Level >= FeatureLevels.Records;
         States.InvariantAfter ??= Level >= FeatureLevels.InvariantCulture ? States.Applying : null;
         Timers.Calls.ComparesValues = Level >= FeatureLevels.EqualArguments;
-        Timers.Hold(Level == FeatureLevels.WorkflowScopes && Type.HasSignals ? IsSignalExpiry : null);
         Outbox.KeepsTimers = Level >= FeatureLevels.KeptTimers;
         Events.TakesLateStarts = Level >= FeatureLevels.LateStarts;
         States.Indexes?.MaySave = Level >= FeatureLevels.Background;
-        layers?.Disk.NoteLevel(Level);
         if (Disk is null && layers is not null && States.KeepsBytes)
         {
             Disk = new DiskRecords(layers.Begin(saved, slot));
@@ -150,8 +147,4 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
 
     /// <summary>The empty table of a group that has a log.</summary>
     public static RecordTable Of(MachineType type, int group) => new(type, type.LayersOf(group)) { LogGroup = group };
-
-    /// <summary>At feature level 7 this timer deletes signals, so it waits for the level that moves them into dead letters.</summary>
-    private bool IsSignalExpiry(PendingTimer timer) =>
-        Type.Contract.Find(timer.Method) is { } method && WorkflowCatalog.IsSignalExpiry(method, timer.Arguments.Span);
 }

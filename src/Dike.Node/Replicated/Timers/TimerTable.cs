@@ -31,9 +31,6 @@ internal sealed class TimerTable
     private readonly PackedMap _byKey = new();
     private readonly SortedDictionary<uint, int> _methods = [];
 
-    // While some timers are held: which ones, and the ids of all others. Not replicated.
-    private (Func<PendingTimer, bool> IsHeld, PackedMap Others)? _hold;
-
     public CallEquality Calls { get; init; } = new(contract: null);
 
     /// <summary>Told of each timer that comes or goes, for a <see cref="ChangeTracker"/>.</summary>
@@ -52,11 +49,8 @@ internal sealed class TimerTable
     /// <summary>The bytes of the arguments of all that this table has ever had. Not replicated.</summary>
     public long BytesEverSet { get; private set; }
 
-    /// <summary>How many of them <see cref="Hold"/> keeps from their turns.</summary>
-    public int Held => Count - Turns.Count;
-
     /// <summary>The log time at which the next one is due, or null if there is none.</summary>
-    public long? NextDue => Turns.First is { } first ? IdOf(first.Key.Span).Due : null;
+    public long? NextDue => _byId.First is { } first ? IdOf(first.Key.Span).Due : null;
 
     /// <summary>All of them as they are now, whatever changes later, in the order of their turns.</summary>
     public IEnumerable<PendingTimer> All => _byId.View().Select(record => Unpack(IdOf(record.Key.Span), record.Value.Span));
@@ -64,27 +58,8 @@ internal sealed class TimerTable
     /// <summary>The commands that they call.</summary>
     public IEnumerable<uint> Methods => _methods.Where(method => method.Value > 0).Select(method => method.Key);
 
-    private PackedMap Turns => _hold?.Others ?? _byId;
-
-    /// <summary>Leaves some timers out of <see cref="NextDue"/> and <see cref="DueAt"/>, so that no leader proposes them. Null ends that.</summary>
-    /// <remarks>An entry that names such a timer still runs it.</remarks>
-    public void Hold(Func<PendingTimer, bool>? isHeld)
-    {
-        _hold = null;
-        if (isHeld is null)
-        {
-            return;
-        }
-
-        _hold = (isHeld, new PackedMap());
-        foreach (PendingTimer timer in All)
-        {
-            GiveTurn(timer);
-        }
-    }
-
     /// <summary>Those that are due at a log time, in the order of their turns. Valid until the table changes.</summary>
-    public IEnumerable<TimerId> DueAt(long logTime) => Turns.From([]).Select(record => IdOf(record.Key.Span)).TakeWhile(id => id.Due <= logTime);
+    public IEnumerable<TimerId> DueAt(long logTime) => _byId.From([]).Select(record => IdOf(record.Key.Span)).TakeWhile(id => id.Due <= logTime);
 
     /// <summary>The keys of those that are due at a log time and call a command. Valid until the table changes.</summary>
     public IEnumerable<string> KeysDueAt(long logTime, uint method) => _byId.From([]).TakeWhile(record => IdOf(record.Key.Span).Due <= logTime)
@@ -132,7 +107,6 @@ internal sealed class TimerTable
         times.CopyTo(value[(HeadBytes + keyBytes + originBytes)..]);
         timer.Arguments.Span.CopyTo(value[^timer.Arguments.Length..]);
         _byKey.Put(index, 0);
-        GiveTurn(timer);
         Invariant.Require(Count == before + 1 && _byKey.Count == Count && timer.Id.Due >= 0, $"{timer.Id} of {Count}, {_byKey.Count} by key");
         _methods[timer.Method] = _methods.GetValueOrDefault(timer.Method) + 1;
         BytesEverSet += timer.Arguments.Length;
@@ -173,7 +147,6 @@ internal sealed class TimerTable
         byte[] index = IndexKey(timer.Key, timer, id);
         bool wasThere = _byId.Remove(index.AsSpan(HashBytes)) & _byKey.Remove(index);
         Invariant.Require(wasThere && _byKey.Count == Count, $"{id} of {Count}, {_byKey.Count} by key");
-        _hold?.Others.Remove(index.AsSpan(HashBytes));
         _methods[timer.Method]--;
         Schedules -= timer.Every is null ? 0 : 1;
         Origins -= timer.IdOrigin is null ? 0 : 1;
@@ -186,14 +159,6 @@ internal sealed class TimerTable
 
     /// <summary>Drops the timers and the schedule that a call names.</summary>
     public void Cancel(HeldCommand call) => Array.ForEach(FindNamedBy(call), timer => Take(timer.Id, timer.Id.Due));
-
-    private void GiveTurn(PendingTimer timer)
-    {
-        if (_hold is { } hold && !hold.IsHeld(timer))
-        {
-            hold.Others.Put(IndexKey("", null, timer.Id).AsSpan(HashBytes), 0);
-        }
-    }
 
     private PendingTimer[] FindNamedBy(HeldCommand call)
     {

@@ -50,12 +50,6 @@ internal sealed class RunningBackups(ShardSetup setup, GroupTable groups)
             return request.Interrupted("the node has dropped the backup during the capture");
         }
 
-        if (summary.NeedsFormat6 && request.Client.FeatureLevel < FeatureLevels.EventDeletions)
-        {
-            return request.Failed(
-                "this client cannot back up workflows, failed timers or a deleted key's events at feature level 8. Use release 0.6 or later");
-        }
-
         return request.Done(Payloads.Encode(summary.WriteCaptured));
     }
 

@@ -8,9 +8,6 @@ internal interface IAnswerSink
     /// <summary>What the caller's connection may hold on this node; null for one without a connection.</summary>
     ConnectionBudget? Budget => null;
 
-    /// <summary>The highest feature level that the caller's build supports.</summary>
-    ushort FeatureLevel => FeatureLevels.Newest;
-
     /// <summary>Takes the answer; never blocks. A caller that is gone gets nothing.</summary>
     void Answer(Frame answer);
 }

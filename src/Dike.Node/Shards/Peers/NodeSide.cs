@@ -169,7 +169,7 @@ internal sealed class NodeSide
 
     public void Heard(HeartbeatReceived input, in Moment now)
     {
-        // Before the groups hear that a peer of release 0.5 is up.
+        // Before the groups hear that a peer of release 0.6 is up.
         TellMayLead(now);
         Core.HeartbeatReceived(input.Member, input.Link, input.Heartbeat, now, _outputs);
         CarryOut(now);

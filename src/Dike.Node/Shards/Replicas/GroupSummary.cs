@@ -43,7 +43,7 @@ internal readonly struct GroupSummary(RingCore core)
     /// <inheritdoc cref="SplitJob.Step"/>
     public SplitStep SplitStep { get; } = core.Split.Step;
 
-    /// <summary>Whether a split may copy it before its seal.</summary>
+    /// <summary>Whether a split may copy it before its seal. A group that was idle since an old release logs its level first.</summary>
     public bool CopiesWhileServing { get; } = core.AppliedRing.Tables.Level >= FeatureLevels.SplitSets;
 
     /// <summary>Whether its copy for a split <see cref="CopyPace.IsClose"/>.</summary>
@@ -89,9 +89,6 @@ internal readonly struct GroupSummary(RingCore core)
 
     /// <inheritdoc cref="StateTable.StoredBytes"/>
     public long StateBytes { get; } = core.AppliedRing.States.StoredBytes;
-
-    /// <summary>Whether its machine keeps or passes tickets of deferred replies.</summary>
-    public bool HasTickets { get; } = !core.AppliedRing.Contract.Deferred.IsEmpty;
 
     public long SessionBytes { get; } = core.AppliedRing.Sessions.Bytes;
 

@@ -25,8 +25,6 @@ internal sealed class SplitController(ShardSetup setup, MapGossip gossip, Direct
 
     private long TimeoutMs => (long)setup.ElectionTimeout.TotalMilliseconds;
 
-    private bool CopiesWhileServing => setup.GroupOptions.ClusterLevel() >= FeatureLevels.SplitSets;
-
     /// <summary>Whether a split that prepares has copied enough for its ring to wind its work down. Every node asks, not only the leader.</summary>
     public bool WindsDown(ClusterMap map, in Moment now)
     {
@@ -38,7 +36,7 @@ internal sealed class SplitController(ShardSetup setup, MapGossip gossip, Direct
         _copies = _copies?.Split == split.Id ? _copies : (split.Id, new CopyWait(now.MonotonicMs, Patience * TimeoutMs));
         CopyWait wait = _copies!.Value.Wait;
         wait.Follow(ProgressOf(split, map), now.MonotonicMs);
-        return wait.IsOver || !CopiesWhileServing;
+        return wait.IsOver;
     }
 
     /// <summary>This node does not lead the directory, so the time until it does again must not count.</summary>
@@ -151,7 +149,7 @@ internal sealed class SplitController(ShardSetup setup, MapGossip gossip, Direct
 
     private RingSplit? AfterPreparing(RingSplit split, SplitProgress progress, in Moment now)
     {
-        string? behind = CopiesWhileServing ? progress.Behind : null;
+        string? behind = progress.Behind;
         if (progress is { Unaware: null, Unready: null } && behind is null && gossip.HasAllNotes)
         {
             long noticeTicks = NoticeTicks * setup.ElectionTimeout.Ticks / setup.GroupOptions.Paxos.ElectionTimeoutTicks;

@@ -203,7 +203,6 @@ internal sealed class SplitDriver(ShardSetup setup, GroupTable groups, GroupOpen
         GroupPlacement placement = map.Find(parent)!;
         bool isFounder = placement.Members.Contains(new PlacedReplica(setup.Identity.Name, setup.Identity.Incarnation));
 
-        // Nodes of release 0.5 cannot read change sets, so at their level a copy begins only under the seal, where it needs none.
         bool mayBegin = step == SplitStep.Sealed
             || (kept.Length == 0 && host.Summary.CopiesWhileServing && _copying.Values.Count(one => !one.Copy.HasSnapshot) < SnapshotsAtOnce);
 

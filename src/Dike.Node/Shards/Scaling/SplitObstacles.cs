@@ -53,9 +53,6 @@ internal sealed class SplitObstacles(ShardSetup setup, GroupTable groups)
             _ when host.Records.Durability != Durability.Synced =>
                 $"Node '{Node}' keeps the ring as {host.Records.Durability}, and could forget its seal in a crash. "
                 + "Set its Durability to Synced first.",
-            { HasTickets: true } when setup.Features.Active < FeatureLevels.OwnTickets =>
-                "Its machine has deferred replies. Below feature level 8, one key can answer the ticket of another, and a split could lose that "
-                + "answer. Finish the upgrade, and split the ring then.",
             { IsClosed: true } => "It is being restored from a backup. Finish the restore first.",
             { Deploy: not null } => $"{replica} waits for a deploy. Finish the deploy, and split the ring then.",
             { Fault: not null } => $"{replica} does not apply its log. See 'dike status'.",

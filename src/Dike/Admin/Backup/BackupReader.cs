@@ -9,9 +9,6 @@ internal sealed class BackupReader(BackupBlocks blocks, BackupManifest manifest)
 
     public BackupManifest Manifest => manifest;
 
-    /// <summary>The feature level that a restore needs. Nodes of release 0.5 may be held below the floor, and then refuse it.</summary>
-    public int Level => manifest.Partitions.Any(one => one.NeedsFormat6) ? FeatureLevels.EventDeletions : FeatureLevels.Floor;
-
     /// <summary>Whether an empty <see cref="BackupManifest.Omitted"/> means that the backup has all rings.</summary>
     public bool NamesOmittedRings => blocks.Format >= BackupBlocks.FormatWithOrigins;
 

@@ -60,7 +60,7 @@ internal sealed class RestoreRun(IDikeAdmin admin, BackupCalls calls, BackupMani
         plan.Reduce(reader.Editor);
         survey.AddDeleted(reader.Editor.RejectedLetters);
         var run = new RestoreRun(admin, new BackupCalls(tools, "The restore", manifest.Id, cancellationToken), manifest, plan, source);
-        RoutingTable table = await run.CheckAsync(reader.Level).ConfigureAwait(false);
+        RoutingTable table = await run.CheckAsync(FeatureLevels.Floor).ConfigureAwait(false);
         if (run.Converts)
         {
             await run.ConvertAsync(await source.ReopenAsync(now).ConfigureAwait(false), take: null, options.Progress).ConfigureAwait(false);

@@ -12,7 +12,7 @@ public static class DikeSizeAdmin
     /// Default: one second.
     /// </param>
     /// <param name="cancellationToken">Stops the waiting.</param>
-    /// <returns>The rings in the order of their names. None while the cluster is below feature level 8.</returns>
+    /// <returns>The rings in the order of their names.</returns>
     public static async Task<IReadOnlyList<DikeRingSize>> GetRingSizesAsync(
         this IDikeAdmin admin, TimeSpan? searchTime = null, CancellationToken cancellationToken = default)
     {

@@ -16,14 +16,9 @@ internal sealed class SizeSurvey(IDikeAdmin admin, TimeSpan searchTime, bool wan
     private readonly ToolChannel _tools = ToolChannel.Of(admin);
 
     /// <param name="table">The rings.</param>
-    /// <param name="nodes">They tell which partitions have a leader, and whether a node of release 0.5 could get the question.</param>
+    /// <param name="nodes">They tell which partitions have a leader.</param>
     public async Task<DikeRingSize[]> RunAsync(RoutingTable table, IReadOnlyList<NodeStatus> nodes)
     {
-        if (!nodes.Any(node => node.FeatureLevel?.Active >= FeatureLevels.Sizes))
-        {
-            return [];
-        }
-
         HashSet<int> led = [.. nodes.SelectMany(node => node.Groups).Where(one => one.Role == GroupRole.Leader).Select(one => one.Group)];
         Part[] parts = [.. table.Rings.SelectMany(ring => ring.Partitions.Select((_, partition) => new Part(ring, partition)))];
         Part[] open = Array.FindAll(parts, part => led.Contains(part.Ring.Partitions[part.Partition].Group));

@@ -78,10 +78,6 @@ internal sealed class FeedReader(ClientShell shell, KeyedRequest request, bool i
         }
     }
 
-    /// <summary>An error quotes the node's reason without its period.</summary>
-    private static bool RefusesRange(ContractMismatchException error) =>
-        error.Message.Contains(EventRange.Refusal.TrimEnd('.'), StringComparison.Ordinal);
-
     private static Task EndAsync(CancellationTokenSource stop, IEnumerable<Task> calls)
     {
 #pragma warning disable CA1849 // CancelAsync would leave the thread of a virtual cluster.
@@ -140,18 +136,7 @@ internal sealed class FeedReader(ClientShell shell, KeyedRequest request, bool i
             Consistency = Consistency.Linearizable,
         };
         string? seen = waits ? Poll.HashOf(Payloads.Encode(EventPage.EmptyAt(range.After).Write).Span) : null;
-        CallResult answer;
-        try
-        {
-            answer = await LongPoll.NextAsync(shell, call, seen, cancellationToken).ConfigureAwait(false);
-        }
-        catch (ContractMismatchException error) when (WithDeletions && RefusesRange(error))
-        {
-            // A node that lacks the field holds its cluster below the level at which deletions are noted.
-            call = call with { Arguments = Payloads.Encode(range.Write) };
-            answer = await LongPoll.NextAsync(shell, call, seen, cancellationToken).ConfigureAwait(false);
-        }
-
+        CallResult answer = await LongPoll.NextAsync(shell, call, seen, cancellationToken).ConfigureAwait(false);
         EventPage page = Payloads.Decode(answer.Value, EventPage.Read);
         return range.Origin != FeedOrigin.Position || page.Start == range.After ? page : throw Cursors.Refuse(
             page.Start.Epoch == range.After.Epoch && page.Start.Sequence > range.After.Sequence

@@ -27,7 +27,7 @@ internal sealed class OwnerLookup(UniqueCalls calls, KeyedRequest request, Uniqu
         var value = new DeclaredValue(calls, ring, new ValueName(ring.Name, rule.Name, hash));
         while (await value.OwnerAsync().ConfigureAwait(false) is { } owner)
         {
-            if ((runsQuery ? await ReadHolderAsync(owner, value).ConfigureAwait(false) : new(owner, default, null)) is { } result)
+            if ((runsQuery ? await ReadHolderAsync(owner).ConfigureAwait(false) : new(owner, default, null)) is { } result)
             {
                 return result;
             }
@@ -48,7 +48,7 @@ internal sealed class OwnerLookup(UniqueCalls calls, KeyedRequest request, Uniqu
         }
         catch (DikeException error) when (error is ContractMismatchException or ReplyFailedException)
         {
-            // The leader runs release 0.5, or the other calls will fail too.
+            // The other calls will fail too.
             finding = OwnerFinding.Unavailable;
         }
 
@@ -61,29 +61,11 @@ internal sealed class OwnerLookup(UniqueCalls calls, KeyedRequest request, Uniqu
     }
 
     /// <returns>Null if the key has lost the value.</returns>
-    private async Task<DikeKeyResult<ReadOnlyMemory<byte>>?> ReadHolderAsync(string key, DeclaredValue value)
+    private async Task<DikeKeyResult<ReadOnlyMemory<byte>>?> ReadHolderAsync(string key)
     {
         try
         {
             return (await AskAsync(ScanKind.HolderValue, key).ConfigureAwait(false)).Owner;
-        }
-        catch (ContractMismatchException)
-        {
-            // Release 0.5 cannot check the value beside the query, so that follows.
-            DikeKeyResult<ReadOnlyMemory<byte>> result = await ReadAloneAsync(key).ConfigureAwait(false);
-            return await value.OwnerAsync().ConfigureAwait(false) == key ? result : null;
-        }
-        catch (DikeException error)
-        {
-            return new(key, default, error);
-        }
-    }
-
-    private async Task<DikeKeyResult<ReadOnlyMemory<byte>>> ReadAloneAsync(string key)
-    {
-        try
-        {
-            return new(key, (await calls.QueryAsync(request with { Key = key }).ConfigureAwait(false)).Value, null);
         }
         catch (DikeException error)
         {

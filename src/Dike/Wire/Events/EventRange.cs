@@ -13,12 +13,12 @@ internal enum FeedOrigin : byte
 /// <param name="After">Counts only for <see cref="FeedOrigin.Position"/>.</param>
 internal readonly record struct EventRange(FeedOrigin Origin, FeedPosition After = default)
 {
-    /// <summary>What a node answers to bytes that are no range. Clients compare it, so it must not change.</summary>
+    /// <summary>What a node answers to bytes that are no range. Clients of release 0.6 compare it, so it must not change.</summary>
     public const string Refusal = "The call reads events, and names no range.";
 
     private const int Bytes = 1 + sizeof(uint) + sizeof(long);
 
-    /// <summary>Whether the page of a key also has its deletions. The field is written only if true, because older nodes refuse it.</summary>
+    /// <summary>Whether the page of a key also has its deletions. The field is written only if true.</summary>
     public bool WithDeletions { get; init; }
 
     public static EventRange From(FeedPosition position) => new(FeedOrigin.Position, position);

@@ -12,13 +12,8 @@ internal sealed record CodeStamp(ulong[] Variants, uint[] Marks, (string Name, b
     /// <summary>The hash that the status shows, or null.</summary>
     public string? Code => Variants is [var first, ..] ? WorkflowOutline.CodeOf(first) : null;
 
-    public static CodeStamp Of(WorkflowOutline? outline, (string Name, bool IsTaken)[] patches)
+    public static CodeStamp Of(WorkflowOutline outline, (string Name, bool IsTaken)[] patches)
     {
-        if (outline is null)
-        {
-            return new([], [], patches);
-        }
-
         OutlineVariant[] variants = [.. Agreeing(outline, patches).Reverse().Select(index => outline.Variants[index])];
         uint[] marks =
         [
@@ -78,12 +73,12 @@ internal sealed record CodeStamp(ulong[] Variants, uint[] Marks, (string Name, b
     public CodeStamp WithOnlyCode() => new([.. Variants.Take(1)], [], []);
 
     /// <summary>The variants of an outline that have the source which the instance has run. The first takes the fewest patches.</summary>
-    public IEnumerable<int> Matching(WorkflowOutline? outline) =>
-        outline is null ? [] : Agreeing(outline, Patches).Where(index => Variants.Contains(outline.Variants[index].Hash));
+    public IEnumerable<int> Matching(WorkflowOutline outline) =>
+        Agreeing(outline, Patches).Where(index => Variants.Contains(outline.Variants[index].Hash));
 
     /// <summary>Whether an outline has the instance's code, apart from packages.</summary>
     /// <remarks>No command may ask this, because builds that share a log can differ in which libraries are packages.</remarks>
-    public bool IsKeptBy(WorkflowOutline? outline) => Matching(outline).Any(index => !ChangesOutside(outline!.Variants[index]).Any());
+    public bool IsKeptBy(WorkflowOutline outline) => Matching(outline).Any(index => !ChangesOutside(outline.Variants[index]).Any());
 
     /// <summary>Names what an outline has that the instance's code did not.</summary>
     public string[] FindChanges(WorkflowOutline outline)

@@ -3,7 +3,7 @@ using Dike.Compatibility;
 namespace Dike.Workflows;
 
 /// <summary>Answers <see cref="WorkflowContext.Patched"/> during one replay. The first answer for a name holds for the whole round.</summary>
-internal sealed class PatchDecisions(WorkflowReplay replay, WorkflowOutline? outline)
+internal sealed class PatchDecisions(WorkflowReplay replay, WorkflowOutline outline)
 {
     /// <summary>A constant, because it decides results.</summary>
     private const int MaxNames = 100;
@@ -60,5 +60,5 @@ internal sealed class PatchDecisions(WorkflowReplay replay, WorkflowOutline? out
     /// Whether the instance's last code had the new branch, although it has recorded no answer. Either that code no longer had the patch, and is
     /// rolled back, or the instance has failed before the patch, and has only collected the event that leads to it.
     /// </summary>
-    private bool HadNewBranch(string name) => _recorded?.Matching(outline).Any(variant => outline!.Takes(variant, name) == true) == true;
+    private bool HadNewBranch(string name) => _recorded?.Matching(outline).Any(variant => outline.Takes(variant, name) == true) == true;
 }

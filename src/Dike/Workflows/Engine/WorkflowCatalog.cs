@@ -50,14 +50,6 @@ public sealed class WorkflowCatalog(
 
     internal static bool IsRetentionOrder(MethodContract method, ReadOnlySpan<byte> arguments) => IsTimer(method, arguments, RetentionStep);
 
-    internal static bool IsSignalExpiry(MethodContract method, ReadOnlySpan<byte> arguments) => IsTimer(method, arguments, SignalExpiryStep);
-
-    /// <summary>Whether a command may begin the instance. One of the user's own may call the start.</summary>
-    internal static bool MayBegin(MethodContract command) =>
-        command.Name is GeneratedCommands.Start or GeneratedCommands.RunAsChild
-        || command.Name.StartsWith(GeneratedCommands.SignalOrStartPrefix, StringComparison.Ordinal)
-        || !GeneratedCommands.IsOfWorkflow(command.Name);
-
     /// <summary>Whether a command is a generated one that can run the method. It changes the stored values only through the engine.</summary>
     internal bool Advances(MethodContract command) =>
         command.Name is GeneratedCommands.Timer or GeneratedCommands.Start or GeneratedCommands.RunAsChild or GeneratedCommands.Cancel

@@ -25,8 +25,8 @@ public sealed class WorkflowMethod<T>(string name, string[] continues, Func<Work
     internal string Pin => field ??=
         LoadedCode.HashOf(CodePart.Parse(T.CodeHashes).Parts.Single(part => part.Name == CodePart.WorkflowPrefix + name), typeof(T).Assembly);
 
-    /// <summary>Null if a generator before 0.5 compiled it.</summary>
-    internal WorkflowOutline? Outline => field ??= WorkflowOutline.Parse(T.WorkflowOutlines).Find(outline => outline.Method == name);
+    /// <summary>A node refuses a machine that lacks its outlines.</summary>
+    internal WorkflowOutline Outline => field ??= WorkflowOutline.Parse(T.WorkflowOutlines).First(outline => outline.Method == name);
 
     private CodeStamp PlainStamp => field ??= CodeStamp.Of(Outline, []);
 

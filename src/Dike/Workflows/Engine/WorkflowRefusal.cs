@@ -133,7 +133,7 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
 
     /// <summary>An instance that has taken no step since a patch came has no record of it, and still needs its old branch.</summary>
     private string AdviseOnPatches(WorkflowMethod<T> method) =>
-        Array.Exists(_history.Stamp!.Patches, patch => method.Outline?.Patches.Contains(patch.Name) != true)
+        Array.Exists(_history.Stamp!.Patches, patch => !method.Outline.Patches.Contains(patch.Name))
             ? "Keep that patch until 'dike workflows unused' says that it can go, or until its instances have ended, if this is a rollback. "
             : WorkflowPins.Patch + "If this build removes a patch, keep that until 'dike workflows unused' says that it can go. ";
 
@@ -143,7 +143,7 @@ internal sealed class WorkflowRefusal<T>(WorkflowEngine<T> engine, T machine, st
         + "Let the instance end on its old code and types. Only if you have checked that the new code gives the same values, "
         + $"set {nameof(WorkflowAttribute.AcceptsUncomparedArguments)} = true beside Continues = \"{CodeFor(method)}\".";
 
-    private string[] ChangesOf(WorkflowMethod<T> method) => method.Outline is { } outline ? _history.Stamp?.FindChanges(outline) ?? [] : [];
+    private string[] ChangesOf(WorkflowMethod<T> method) => _history.Stamp?.FindChanges(method.Outline) ?? [];
 
     /// <summary>If only a library or a default has changed, the method's own code in its <c>Continues</c> would accept later changes too.</summary>
     private string CodeFor(WorkflowMethod<T> method) =>

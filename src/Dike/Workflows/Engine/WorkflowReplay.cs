@@ -44,7 +44,7 @@ internal sealed class WorkflowReplay(WorkflowHistory history, WorkflowCatalog ca
     public object Machine => _machine!;
 
     /// <summary>That of the method which it runs.</summary>
-    public WorkflowOutline? Outline { get; init; }
+    public required WorkflowOutline Outline { get; init; }
 
     public (string Name, bool IsTaken)[] ReachedPatches => _patches?.Reached ?? [];
 

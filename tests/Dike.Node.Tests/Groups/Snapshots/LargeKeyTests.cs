@@ -26,9 +26,6 @@ public sealed class LargeKeyTests
         Memory,
         Partition,
         Disk,
-
-        /// <summary>On disk, at a feature level that cuts large states.</summary>
-        Pieces,
     }
 
     [Theory]
@@ -37,8 +34,8 @@ public sealed class LargeKeyTests
     [InlineData(Keeping.Partition, 3)]
     [InlineData(Keeping.Disk, 4)]
     [InlineData(Keeping.Disk, 5)]
-    [InlineData(Keeping.Pieces, 6)]
-    [InlineData(Keeping.Pieces, 7)]
+    [InlineData(Keeping.Disk, 6)]
+    [InlineData(Keeping.Disk, 7)]
     public void Snapshots_WhileLargeKeysChangeAndGo_HaveTheStateOfTheirSlots(Keeping keeping, int seed)
     {
         Start(keeping, stepBytes: 400);
@@ -110,7 +107,7 @@ public sealed class LargeKeyTests
     [Fact]
     public void LargeKeyOnDisk_IsWrittenWithoutARead_AndOnlyAfterAChange()
     {
-        Start(Keeping.Pieces, stepBytes: 400);
+        Start(Keeping.Disk, stepBytes: 400);
         Fill("large", 1_000);
         Assert.InRange(Save().Written, 90_000, 130_000);
         Assert.All(_store.Scan([], GroupKeys.End, int.MaxValue), record => Assert.InRange(record.Value.Length, 0, PageBytes));
@@ -134,20 +131,9 @@ public sealed class LargeKeyTests
     }
 
     [Fact]
-    public void LargeKeyOnDisk_BelowTheLevel_StaysReadableForTheEarlierRelease()
-    {
-        Start(Keeping.Disk, stepBytes: 400);
-        Fill("large", 1_000);
-        SnapshotWriter writer = Begin(_stepped);
-        writer.Continue(int.MaxValue);
-
-        Assert.InRange(Assert.Single(writer.Frozen!.Records.Single().Layer.Scan([], GroupKeys.End)).Length, 90_000, 110_000);
-    }
-
-    [Fact]
     public void Status_OfALargeKeyOnDisk_HasItsSizeWithoutReadingIt()
     {
-        Start(Keeping.Pieces, stepBytes: 400);
+        Start(Keeping.Disk, stepBytes: 400);
         Fill("large", 1_000);
         Begin(_stepped).Continue(int.MaxValue);
         _stepped.States.Live.Remove("large");
@@ -159,7 +145,7 @@ public sealed class LargeKeyTests
 
     [Theory]
     [InlineData(Keeping.Memory)]
-    [InlineData(Keeping.Pieces)]
+    [InlineData(Keeping.Disk)]
     public void Status_OfAKeyThatHasGrownLargeSinceItsLastExport_DoesNotExportIt(Keeping keeping)
     {
         Start(keeping, Step);
@@ -175,7 +161,7 @@ public sealed class LargeKeyTests
     [Fact]
     public void Snapshot_ThatFailsWithinALargeKey_KeepsItsRecord_AndLeavesNoPieces()
     {
-        Start(Keeping.Pieces, stepBytes: 400);
+        Start(Keeping.Disk, stepBytes: 400);
         Fill("a", 100);
         Begin(_stepped).Continue(int.MaxValue);
         byte[] saved = ExpectedRecord("a").Bytes.ToArray();
@@ -275,11 +261,10 @@ public sealed class LargeKeyTests
             ? [new MachineType<SharedStorehouse>(), new MachineType<SharedStorehouse>()]
             : [new MachineType<Storehouse>(), new MachineType<Storehouse>()];
         (types[0].LargeStateBytes, types[1].LargeStateBytes) = (stepBytes, int.MaxValue);
-        if (keeping >= Keeping.Disk)
+        if (keeping == Keeping.Disk)
         {
             var setup = new RecordStoreSetup(_ => _store) { BatchBytes = PageBytes };
             types[0].Disk = new RecordDisk(setup.Open(null!), setup, new IdleScheduler(), error => Assert.Fail(error.Message), 0);
-            types[0].Disk!.NoteLevel(keeping == Keeping.Pieces ? FeatureLevels.CutStates : FeatureLevels.Floor);
         }
 
         (_stepped, _whole) = (ApplierOf(types[0]), ApplierOf(types[1]));

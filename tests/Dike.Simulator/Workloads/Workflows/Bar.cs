@@ -1,4 +1,3 @@
-using Dike.Wire;
 using Dike.Workflows;
 
 namespace Dike.Testing.Workloads;
@@ -64,15 +63,11 @@ internal sealed class Bar
     private async Task AdmitAsync(SimulationContext run, Guest guest, bool mayStart)
     {
         ITab tab = run.Client.Tab(Tab.Key);
-        bool isKept = run.Cluster.Replicas.Any(replica => replica is { Machine: nameof(Tab), AppliedRing.Tables.Level: >= FeatureLevels.KeptSignals });
 
         // A plain signal before the first start could keep its timer for weeks.
         bool isPlain = !mayStart && _guests.Count > 0;
         await (isPlain ? tab.SignalAsync(guest) : tab.SignalOrStartAsync(guest, host: guest.Number)).ConfigureAwait(true);
-        if (isKept)
-        {
-            _guests.Add(guest.Number);
-        }
+        _guests.Add(guest.Number);
     }
 
     private async Task AuditGuestsAsync(SimulationContext run, SignalClerk clerk)

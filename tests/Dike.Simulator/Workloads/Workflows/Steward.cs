@@ -30,20 +30,14 @@ internal sealed class Steward
     }
 
     /// <summary>Call it once no workflow has a call or timer left.</summary>
-    /// <param name="run">The run.</param>
-    /// <param name="beganAtOldLevel">Whether an old level may have left instances standing.</param>
-    public async Task AuditAsync(SimulationContext run, bool beganAtOldLevel)
+    public async Task AuditAsync(SimulationContext run)
     {
         HashSet<string> berths = [];
         for (int number = 0; number < _cabins; number++)
         {
             ICabin cabin = run.Client.Cabin(KeyOf(number));
             WorkflowStatus status = await cabin.StatusAsync().ConfigureAwait(true);
-            if (status.Phase == WorkflowPhase.Running)
-            {
-                run.Require(beganAtOldLevel && status.Error is not null, $"Cabin {number} stands still: {status}");
-                status = await CancelAsync(run, cabin).ConfigureAwait(true);
-            }
+            run.Require(status.Phase != WorkflowPhase.Running, $"Cabin {number} stands still: {status}");
 
             int paid = await run.Client.Purser(KeyOf(number)).CentsAsync().ConfigureAwait(true);
             string berth = await cabin.StateAsync().ConfigureAwait(true);
@@ -58,20 +52,4 @@ internal sealed class Steward
     private static string KeyOf(int number) => $"cabin-{number}";
 
     private static string BerthOf(int number) => $"berth-{number / 3}";
-
-    private static async Task<WorkflowStatus> CancelAsync(SimulationContext run, ICabin cabin)
-    {
-        await cabin.CancelAsync().ConfigureAwait(true);
-        for (int look = 0; ; look++)
-        {
-            WorkflowStatus status = await cabin.StatusAsync().ConfigureAwait(true);
-            if (status.Phase != WorkflowPhase.Running)
-            {
-                return status;
-            }
-
-            run.Require(look < 300, $"A cancel does not end a cabin: {status}");
-            await Task.Delay(TimeSpan.FromMilliseconds(100), run.Time).ConfigureAwait(true);
-        }
-    }
 }

@@ -138,7 +138,7 @@ internal sealed class WorkflowWorkload(int seed) : Workload(seed)
         await (_harbour?.AuditAsync(run) ?? Task.CompletedTask).ConfigureAwait(true);
         if (_steward is not null && isLast)
         {
-            await _steward.AuditAsync(run, BeganAtOldLevel && !SharesLog).ConfigureAwait(true);
+            await _steward.AuditAsync(run).ConfigureAwait(true);
         }
 
         WorkflowStatus[] fares = await Task.WhenAll(held.Select(seat => run.Client.Fare($"{seat.Ticket}").StatusAsync())).ConfigureAwait(true);

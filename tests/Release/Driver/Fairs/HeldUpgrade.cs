@@ -1,9 +1,9 @@
 namespace Dike.Release;
 
-/// <summary>Upgrades a cluster that its last node holds at level 6. That node is refused, and no path brings level 7 to it.</summary>
+/// <summary>Upgrades a cluster that its last node holds at level 7. That node is refused until a majority is upgraded and logs level 8.</summary>
 internal static class HeldUpgrade
 {
-    private const int HeldLevel = 6;
+    private const int HeldLevel = 7;
     private const int HeldNode = 2;
     private const int Partitions = 3;
     private const int Keys = 12;
@@ -32,14 +32,14 @@ internal static class HeldUpgrade
         await ReplaceAsync(cluster, 1, build);
         await DepositAsync(client, expected: 3);
         await UntilAsync(client, nodes => nodes[0].Groups.Any(group => group is { Group: 0, Version: HeldLevel + 1 }), "the floor");
-        await ExpectLevelAsync(client, HeldNode, HeldLevel);
+        await ExpectLevelAsync(client, HeldNode, HeldLevel + 1);
 
         await ReplaceAsync(cluster, HeldNode, build);
         await Levels.ReachNewestAsync(client);
         await DepositAsync(client, expected: 4);
         await Expect.EqualReplicasAsync(client, ring);
         await cluster.StopAllAsync(kill: false);
-        Console.WriteLine($"The held node stayed at level {HeldLevel} until its own upgrade.");
+        Console.WriteLine($"The held node stayed at level {HeldLevel} until a majority was upgraded.");
     }
 
     private static async Task ReplaceAsync(ProcessCluster cluster, int node, string build)

@@ -20,11 +20,6 @@ public sealed partial class WorkflowEngine<T>
     /// <summary>Stores a signal, also before the start.</summary>
     public Reply Signal(T machine, CommandContext context, string name, object signal) => Signal(machine, context, name, signal, input: null);
 
-    /// <summary>Whether the key has no instance, and a signal that has waited for <see cref="KeepEarlySignalsFor"/> at a log time.</summary>
-    internal bool HasOverdueSignal(T machine, long time) =>
-        HistoryCodec.ReadHead(Catalog.HistoryOf(machine).AsSpan()).Phase == WorkflowPhase.NotStarted
-        && Code.Read(machine).Events is [var first, ..] && first.Time <= time - KeepEarlySignalsFor.Ticks;
-
     /// <summary>With an input, the signal starts the next instance if this one does not read it.</summary>
     private Reply Signal(T machine, CommandContext context, string name, object signal, object?[]? input)
     {
