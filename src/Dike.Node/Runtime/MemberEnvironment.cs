@@ -20,6 +20,9 @@ internal sealed class MemberEnvironment
     /// <inheritdoc cref="ShardSetup.Scaling"/>
     public required ScalingSetup? Scaling { get; init; }
 
+    /// <inheritdoc cref="ShardSetup.Hosting"/>
+    public Func<ClusterMap?>? Hosting { get; init; }
+
     public required FeatureGate Features { get; init; }
 
     public required ShardQueue Queue { get; init; }

@@ -42,6 +42,7 @@ internal static class NodeComposition
             Identity = host.Identity,
             Membership = host.Membership,
             Scaling = host.Scaling,
+            Hosting = host.Hosting,
             Features = host.Features,
             RestoreGate = new(options.Cluster.WaitForRestore),
             Polls = host.Queue.Polls,

@@ -54,21 +54,6 @@ internal sealed class MemorySnapshotStore : ISnapshotStore
         }
     }
 
-    /// <summary>Another store that holds the same, on the same disk.</summary>
-    internal MemorySnapshotStore Copy()
-    {
-        var copy = new MemorySnapshotStore { Writing = Writing };
-        lock (_gate)
-        {
-            foreach ((GroupId group, List<(SnapshotInfo Snapshot, ReadOnlyMemory<byte>[] Blocks)> kept) in _groups)
-            {
-                copy._groups.Add(group, [.. kept]);
-            }
-        }
-
-        return copy;
-    }
-
     private void Add(GroupId group, SnapshotInfo snapshot, ReadOnlyMemory<byte>[] blocks)
     {
         lock (_gate)

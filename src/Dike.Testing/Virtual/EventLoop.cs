@@ -96,16 +96,20 @@ internal sealed class EventLoop(DateTimeOffset start, int seed)
     public void Skip(TimeSpan time) => Interlocked.Add(ref _ticks, time.Ticks);
 
     /// <summary>Runs the next event; false if there is none.</summary>
-    public bool Step()
+    public bool Step() => Step(TimeSpan.MaxValue);
+
+    /// <summary>Runs the next event; false if none is due by <paramref name="until"/>.</summary>
+    public bool Step(TimeSpan until)
     {
         (Action Run, bool IsWork) next;
         lock (_gate)
         {
-            if (!_events.TryDequeue(out next, out (TimeSpan At, long Number) due))
+            if (!_events.TryPeek(out next, out (TimeSpan At, long Number) due) || due.At > until)
             {
                 return false;
             }
 
+            _events.Dequeue();
             _ticks = Math.Max(_ticks, due.At.Ticks);
             _work -= next.IsWork ? 1 : 0;
         }

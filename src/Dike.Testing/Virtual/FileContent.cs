@@ -5,12 +5,16 @@ namespace Dike.Testing.Virtual;
 /// <summary>The bytes of a virtual file. Blocks are immutable and kept without their trailing zeros, so segments and copies cost little.</summary>
 internal sealed class FileContent
 {
+    public const int Sector = 512;
+
     private const int Block = BlockFormat.BlockBytes;
-    private const int Sector = 512;
 
     private List<byte[]> _blocks = [];
 
     public long Length => (long)_blocks.Count * Block;
+
+    /// <summary>How many of its bytes are kept in memory.</summary>
+    public long KeptBytes => _blocks.Sum(static block => (long)block.Length);
 
     public FileContent Copy() => new() { _blocks = [.. _blocks] };
 

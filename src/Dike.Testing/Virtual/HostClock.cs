@@ -4,20 +4,22 @@ namespace Dike.Testing.Virtual;
 internal sealed class HostClock(EventLoop loop)
 {
     private (TimeSpan At, TimeSpan Shown) _since;
+    private TimeSpan _offset;
     private double _drift;
+    private double _wallDrift;
 
     /// <summary>How far the wall clock is off.</summary>
-    public TimeSpan Offset { get; set; }
-
-    public TimeSpan Monotonic
+    public TimeSpan Offset
     {
-        get
-        {
-            TimeSpan passed = loop.Elapsed - _since.At;
-            return _since.Shown + passed + (passed * _drift);
-        }
+        get => _offset + (Passed * _wallDrift);
+        set => _offset = value - (Passed * _wallDrift);
     }
 
-    /// <summary>From now on the monotonic clock gains this share of the time, or loses it.</summary>
-    public void Drift(double share) => (_since, _drift) = ((loop.Elapsed, Monotonic), share);
+    public TimeSpan Monotonic => _since.Shown + Passed + (Passed * _drift);
+
+    private TimeSpan Passed => loop.Elapsed - _since.At;
+
+    /// <summary>From now on the monotonic clock gains this share of the time, or loses it. The wall clock has a share of its own.</summary>
+    public void Drift(double share, double wallShare = 0) =>
+        (_since, _offset, _drift, _wallDrift) = ((loop.Elapsed, Monotonic), Offset, share, wallShare);
 }

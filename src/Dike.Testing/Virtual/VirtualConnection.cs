@@ -13,7 +13,7 @@ internal sealed class VirtualConnection(VirtualNetwork network, VirtualProcess p
     private const int BurstOdds = 3;
 
     // Null marks the end of the stream.
-    private readonly ConcurrentQueue<(FrameKind Kind, ReadOnlyMemory<byte> Body)?> _inbox = new();
+    private readonly ConcurrentQueue<VirtualFrame?> _inbox = new();
     private readonly TaskCompletionSource _completion = new();
     private IFrameReceiver? _receiver;
     private bool _isClosed;
@@ -23,6 +23,9 @@ internal sealed class VirtualConnection(VirtualNetwork network, VirtualProcess p
     private int _arrived;
 
     public VirtualConnection? Peer { get; set; }
+
+    /// <summary>Null while what this end sends goes straight to its peer.</summary>
+    public IFrameCarrier? Carrier { get; set; }
 
     public VirtualProcess Process => process;
 
@@ -39,7 +42,7 @@ internal sealed class VirtualConnection(VirtualNetwork network, VirtualProcess p
 
     public long QueuedBytes => 0;
 
-    public bool IsBehind => false;
+    public bool IsBehind => Carrier?.IsBehind == true;
 
     private int MaxBodyBytes => limits.MaxFrameBytes - FrameHeader.Size;
 
@@ -65,7 +68,7 @@ internal sealed class VirtualConnection(VirtualNetwork network, VirtualProcess p
     {
         if (!Interlocked.Exchange(ref _isClosed, true))
         {
-            Peer!.Enqueue(null);
+            SendEnd();
             process.Post(TimeSpan.Zero, () =>
             {
                 _receiver?.OnClosed(this, reason);
@@ -82,6 +85,13 @@ internal sealed class VirtualConnection(VirtualNetwork network, VirtualProcess p
 
     public ValueTask DisposeAsync() => new(CloseAsync("disposed"));
 
+    /// <summary>A frame, or with null the end of the stream, is on its way to this end.</summary>
+    public void Enqueue(VirtualFrame? frame)
+    {
+        _inbox.Enqueue(frame);
+        process.Post(process.Loop.Jitter(latency), Arrive);
+    }
+
     private bool Send(FrameKind kind, ReadOnlyMemory<byte> body)
     {
         if (_isClosed || body.Length > MaxBodyBytes)
@@ -89,14 +99,25 @@ internal sealed class VirtualConnection(VirtualNetwork network, VirtualProcess p
             return false;
         }
 
-        Peer!.Enqueue((kind, body));
+        if (Carrier is not null)
+        {
+            return Carrier.Carry(new VirtualFrame(kind, body));
+        }
+
+        Peer!.Enqueue(new VirtualFrame(kind, body));
         return true;
     }
 
-    private void Enqueue((FrameKind Kind, ReadOnlyMemory<byte> Body)? frame)
+    private void SendEnd()
     {
-        _inbox.Enqueue(frame);
-        process.Post(process.Loop.Jitter(latency), Arrive);
+        if (Carrier is null)
+        {
+            Peer!.Enqueue(null);
+        }
+        else
+        {
+            Carrier.CarryEnd();
+        }
     }
 
     /// <summary>A busy reader of a socket finds many frames at once, and its node handles them in one turn. No frame is read early.</summary>
@@ -123,7 +144,7 @@ internal sealed class VirtualConnection(VirtualNetwork network, VirtualProcess p
         bool hasEnded = false;
         for (int left = count; left > 0; left--)
         {
-            if (!_inbox.TryDequeue(out (FrameKind Kind, ReadOnlyMemory<byte> Body)? next) || HasGap || hasEnded || _isClosed)
+            if (!_inbox.TryDequeue(out VirtualFrame? next) || HasGap || hasEnded || _isClosed)
             {
                 continue;
             }

@@ -24,6 +24,9 @@ internal sealed class VirtualDisk(DeterministicRandom random) : IFileSystem
     /// <summary>Gets the disk as the process left it. The dead process finishes its event on this one, which nobody reads again.</summary>
     public Action<VirtualDisk>? OnDeath { get; set; }
 
+    /// <summary>Null for a disk whose calls do what they should. A clone has none.</summary>
+    public IDiskFaults? Faults { get; set; }
+
     /// <summary>Null until a process has opened it.</summary>
     public VirtualRecords? Records { get; private set; }
 
@@ -31,7 +34,7 @@ internal sealed class VirtualDisk(DeterministicRandom random) : IFileSystem
     public VirtualRecords OpenRecords()
     {
         Records = Records?.AfterCrash(random) ?? new();
-        (Records.IsFull, Records.Changing) = (() => Free == 0, () => DieIfDue(Node.Stored.RecordStoreSetup.FolderName));
+        (Records.IsFull, Records.Changing) = (() => Free == 0, () => BeforeChange(Node.Stored.RecordStoreSetup.FolderName));
         return Records;
     }
 
@@ -56,8 +59,11 @@ internal sealed class VirtualDisk(DeterministicRandom random) : IFileSystem
     {
     }
 
-    public IReadOnlyList<string> FileNames(string directory) =>
-        [.. _files.Keys.Where(path => Path.GetDirectoryName(path) == directory).Select(path => Path.GetFileName(path))];
+    public IReadOnlyList<string> FileNames(string directory)
+    {
+        Faults?.BeforeCall();
+        return [.. _files.Keys.Where(path => Path.GetDirectoryName(path) == directory).Select(path => Path.GetFileName(path))];
+    }
 
     public IReadOnlyList<string> DirectoryNames(string directory) =>
     [
@@ -70,10 +76,14 @@ internal sealed class VirtualDisk(DeterministicRandom random) : IFileSystem
     public IStorageFile Create(string path)
     {
         Change((path, new FileContent()));
-        return Open(path, writable: true);
+        return new OpenFile(this, path, Find(path));
     }
 
-    public IStorageFile Open(string path, bool writable) => new OpenFile(this, path, Find(path));
+    public IStorageFile Open(string path, bool writable)
+    {
+        Faults?.BeforeCall();
+        return new OpenFile(this, path, Find(path));
+    }
 
     public void Rename(string from, string to) => Change((to, Find(from)), (from, null));
 
@@ -81,19 +91,24 @@ internal sealed class VirtualDisk(DeterministicRandom random) : IFileSystem
 
     public void SyncDirectory(string path)
     {
-        DieIfDue(path);
+        BeforeChange(path);
         _unsynced.RemoveAll(change => change.Directory == path);
     }
 
-    public long FreeBytes(string directory) => Free ?? 1L << 40;
+    public long FreeBytes(string directory)
+    {
+        Faults?.BeforeCall();
+        return Faults?.FreeBytes() ?? Free ?? 1L << 40;
+    }
 
     public IDisposable? TryLock(string path) => Stream.Null;
 
-    private FileContent Find(string path) => _files.GetValueOrDefault(path) ?? throw new FileNotFoundException(null, path);
+    /// <summary>The bytes of a file. Reading or changing them is no call of the disk.</summary>
+    public FileContent Find(string path) => _files.GetValueOrDefault(path) ?? throw new FileNotFoundException(null, path);
 
     private void Change(params (string Path, FileContent? Content)[] names)
     {
-        DieIfDue(names[0].Path);
+        BeforeChange(names[0].Path);
         _unsynced.Add(new NameChange([.. names.Select(name => (name.Path, _files.GetValueOrDefault(name.Path)))]));
         Array.ForEach(names, name => Name(name.Path, name.Content));
     }
@@ -123,11 +138,19 @@ internal sealed class VirtualDisk(DeterministicRandom random) : IFileSystem
             Die();
         }
 
-        content.Write(blocks, offset);
+        if (Faults is null)
+        {
+            content.Write(blocks, offset);
+        }
+        else
+        {
+            Faults.Write(content, blocks, offset);
+        }
     }
 
-    private void DieIfDue(string path)
+    private void BeforeChange(string path)
     {
+        Faults?.BeforeCall();
         if (DiesAt?.Invoke(path) == true)
         {
             Die();
@@ -167,11 +190,15 @@ internal sealed class VirtualDisk(DeterministicRandom random) : IFileSystem
 
         public long Length => content.Length;
 
-        public int Read(Span<byte> into, long offset) => content.Read(into, offset);
+        public int Read(Span<byte> into, long offset)
+        {
+            disk.Faults?.BeforeCall();
+            return content.Read(into, offset);
+        }
 
         public void Write(ReadOnlySpan<byte> blocks, long offset) => disk.Write(path, content, blocks, offset);
 
-        public void Sync() => disk.DieIfDue(path);
+        public void Sync() => disk.BeforeChange(path);
 
         public void Dispose()
         {

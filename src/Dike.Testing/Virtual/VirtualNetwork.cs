@@ -35,22 +35,34 @@ internal sealed class VirtualNetwork
         var connected = new TaskCompletionSource<IConnection>();
         from.Post(from.Loop.Jitter(from.Latency), () =>
         {
-            if (_ports.GetValueOrDefault(address) is not { Process.IsAlive: true, Listener: var (theirLimits, accept) } port
-                || IsCut(from.Host, port.Process.Host))
+            if (Connect(from, address, limits) is { } connection)
+            {
+                connected.SetResult(connection);
+            }
+            else
             {
                 connected.SetException(new SocketException((int)SocketError.HostUnreachable));
-                return;
             }
-
-            var near = new VirtualConnection(this, from, address, limits, from.Latency);
-            var far = new VirtualConnection(this, port.Process, from.Host, theirLimits, from.Latency);
-            (near.Peer, far.Peer) = (far, near);
-            _ends.RemoveAll(end => end.IsClosed);
-            _ends.AddRange(near, far);
-            accept(far);
-            connected.SetResult(near);
         });
         return connected.Task;
+    }
+
+    /// <summary>Connects without taking any time. Null if nobody listens there, or the host is cut off.</summary>
+    public VirtualConnection? Connect(VirtualProcess from, string address, TransportLimits limits)
+    {
+        if (_ports.GetValueOrDefault(address) is not { Process.IsAlive: true, Listener: var (theirLimits, accept) } port
+            || IsCut(from.Host, port.Process.Host))
+        {
+            return null;
+        }
+
+        var near = new VirtualConnection(this, from, address, limits, from.Latency);
+        var far = new VirtualConnection(this, port.Process, from.Host, theirLimits, from.Latency);
+        (near.Peer, far.Peer) = (far, near);
+        _ends.RemoveAll(end => end.IsClosed);
+        _ends.AddRange(near, far);
+        accept(far);
+        return near;
     }
 
     private sealed class Port(VirtualProcess process, string address) : IBoundPort, IAsyncDisposable

@@ -28,6 +28,9 @@ internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork
     /// <summary>How much longer than usual a sync of the journal may take.</summary>
     public TimeSpan SyncDelay { get; set; }
 
+    /// <summary>The longest time that a background task waits before it runs, or null if it runs at once.</summary>
+    public TimeSpan? TaskDelay { get; init; }
+
     /// <summary>The longest time that a frame takes on the connections that this process makes.</summary>
     public TimeSpan Latency { get; init; } = TimeSpan.FromMicroseconds(200);
 
@@ -112,7 +115,8 @@ internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork
 
     private sealed class LoopScheduler(VirtualProcess process) : TaskScheduler
     {
-        protected override void QueueTask(Task task) => process.Post(TimeSpan.Zero, () => TryExecuteTask(task));
+        protected override void QueueTask(Task task) =>
+            process.Post(process.TaskDelay is { } most ? process.Loop.Jitter(most) : TimeSpan.Zero, () => TryExecuteTask(task));
 
         protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued) => false;
 

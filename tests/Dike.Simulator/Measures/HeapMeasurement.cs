@@ -44,6 +44,6 @@ internal static class HeapMeasurement
     {
         GC.Collect();
         GC.WaitForPendingFinalizers();
-        return GC.GetTotalMemory(forceFullCollection: true) - cluster.World.Nodes.Sum(static node => node.Store.FileBytes);
+        return GC.GetTotalMemory(forceFullCollection: true) - cluster.World.Nodes.Sum(static node => node.Store.Disk.FileBytes);
     }
 }

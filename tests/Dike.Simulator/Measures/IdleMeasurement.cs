@@ -50,12 +50,12 @@ internal static class IdleMeasurement
             cluster.Run(SecondUs);
         }
 
-        (long frames, long bytes, int records) = (world.Network.Frames, world.Network.Bytes, RecordsOf(world));
+        (long frames, long bytes, int records) = (world.Links.Frames, world.Links.Bytes, RecordsOf(world));
         cluster.Run(Seconds * SecondUs);
         return new IdleMeasure(
             groups,
-            (world.Network.Frames - frames) / (double)Seconds,
-            (world.Network.Bytes - bytes) / (double)Seconds,
+            (world.Links.Frames - frames) / (double)Seconds,
+            (world.Links.Bytes - bytes) / (double)Seconds,
             (RecordsOf(world) - records) / (double)Seconds,
             Reconnect(cluster));
     }
@@ -65,22 +65,22 @@ internal static class IdleMeasurement
         SimulatedWorld world = cluster.World;
         cluster.Cut([(0, 1)]);
         cluster.Run(2 * ApartUs);
-        long before = world.Network.Bytes;
+        long before = world.Links.Bytes;
         cluster.Run(ApartUs);
         if (AreWhole(world))
         {
             throw new MeasurementFailedException("No group noticed that a link was cut.");
         }
 
-        double apart = (world.Network.Bytes - before) / (ApartUs / (double)SecondUs);
+        double apart = (world.Links.Bytes - before) / (ApartUs / (double)SecondUs);
         cluster.Heal();
-        (long since, long frames, long bytes, int records) = (world.Time.Now, world.Network.Frames, world.Network.Bytes, RecordsOf(world));
+        (long since, long frames, long bytes, int records) = (world.Now, world.Links.Frames, world.Links.Bytes, RecordsOf(world));
         if (!cluster.Until(LongestUntilQuiet * SecondUs, () => AreWhole(world)))
         {
             throw new MeasurementFailedException(FormattableString.Invariant($"Groups without any load were not whole within {LongestUntilQuiet} s after a link was mended."));
         }
 
-        (long us, frames, bytes) = (world.Time.Now - since, world.Network.Frames - frames, world.Network.Bytes - bytes);
+        (long us, frames, bytes) = (world.Now - since, world.Links.Frames - frames, world.Links.Bytes - bytes);
 
         // What is written lazily is written by then.
         cluster.Run(SecondUs);

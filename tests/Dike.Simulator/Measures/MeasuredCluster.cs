@@ -39,7 +39,7 @@ internal sealed class MeasuredCluster
     /// <returns>Whether it came to be so in time.</returns>
     public bool Until(long us, Func<bool> isOver)
     {
-        bool wasInTime = World.Time.Run(World.Time.Now + us, () => World.Failure is not null || isOver());
+        bool wasInTime = World.Time.Run(World.Now + us, () => World.Failure is not null || isOver());
         Require(World.Failure);
         return wasInTime;
     }
@@ -49,8 +49,8 @@ internal sealed class MeasuredCluster
     {
         foreach ((int one, int other) in pairs)
         {
-            World.Network[one, other].BlockedBy.Add(FaultKind.PartialPartition);
-            World.Network[other, one].BlockedBy.Add(FaultKind.PartialPartition);
+            World.Links[one, other].BlockedBy.Add(FaultKind.PartialPartition);
+            World.Links[other, one].BlockedBy.Add(FaultKind.PartialPartition);
         }
     }
 
@@ -61,7 +61,7 @@ internal sealed class MeasuredCluster
         {
             for (int to = 0; to < World.Nodes.Count; to++)
             {
-                World.Network[from, to].Heal();
+                World.Links[from, to].Heal();
             }
         }
     }

@@ -42,13 +42,13 @@ internal static class RecoveryMeasurement
     {
         var cluster = new MeasuredCluster(seed, nodes, CallEveryUs);
         var random = new DeterministicRandom((ulong)seed, 6);
-        Delay(cluster.World.Network, random.NextDouble() * MostDelayMs);
+        Delay(cluster.World.Links, random.NextDouble() * MostDelayMs);
         cluster.Start();
         cluster.Run(2_000_000 + random.Next(1_000_000));
         int leader = cluster.Leader;
-        long since = cluster.World.Time.Now;
+        long since = cluster.World.Now;
         long recovered = -1;
-        cluster.Load.OnAcknowledged = calledAt => recovered = recovered < 0 && calledAt >= since ? cluster.World.Time.Now : recovered;
+        cluster.Load.OnAcknowledged = calledAt => recovered = recovered < 0 && calledAt >= since ? cluster.World.Now : recovered;
         if (variant is { } shape)
         {
             cluster.Cut(PartitionGraph.Cuts(shape, nodes, leader, random));
@@ -63,7 +63,7 @@ internal static class RecoveryMeasurement
         return (hasRecovered ? recovered - since : LongestRecoveryUs, cluster.World.Observer.LastLeaderOf(1) != leader);
     }
 
-    private static void Delay(SimulatedNetwork network, double meanMs)
+    private static void Delay(PeerLinks network, double meanMs)
     {
         for (int from = 0; from < network.Count; from++)
         {

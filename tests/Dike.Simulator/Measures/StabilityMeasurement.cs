@@ -32,7 +32,7 @@ internal static class StabilityMeasurement
         var cluster = new MeasuredCluster(first + 1, nodes, CallEveryUs);
         cluster.Start();
         cluster.Run(MendedUs);
-        long start = cluster.World.Time.Now;
+        long start = cluster.World.Now;
         int changesBefore = cluster.World.Observer.LeaderChanges;
         long acknowledgedBefore = cluster.Load.Acknowledged;
         int held = 0;
@@ -63,7 +63,7 @@ internal static class StabilityMeasurement
         return new StabilityMeasure(
             nodes,
             held,
-            (cluster.World.Time.Now - start) / UsPerHour,
+            (cluster.World.Now - start) / UsPerHour,
             cluster.Load.Acknowledged - acknowledgedBefore,
             cluster.World.Observer.LeaderChanges - changesBefore);
     }

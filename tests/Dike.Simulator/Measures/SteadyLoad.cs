@@ -32,8 +32,8 @@ internal sealed class SteadyLoad(SimulatedWorld world, long everyUs)
         bool isQuery = ++_calls % CallsPerQuery == 0;
         TapedCall tape = isQuery ? ReadCall : AddCall;
         string key = world.Keys[(int)(_calls % world.Keys.Length)];
-        long calledAt = world.Time.Now;
-        var request = new KeyedRequest(SimulatedWorld.Ring, tape.MachineName, tape.Method, Consistency.Linearizable, key, tape.Arguments, null)
+        long calledAt = world.Now;
+        var request = new KeyedRequest(PlanRings.Partitioned, tape.MachineName, tape.Method, Consistency.Linearizable, key, tape.Arguments, null)
         {
             Timeout = TimeSpan.FromSeconds(3),
             MaxStaleness = TimeSpan.Zero,

@@ -35,7 +35,7 @@ internal sealed class AimedFaultDriver
     public void Begin(PlannedFault fault)
     {
         int group = _groups.DrawGroup();
-        long endUs = _world.Time.Now + (fault.LengthMs * 1_000);
+        long endUs = _world.Now + (fault.LengthMs * 1_000);
         switch (fault.Kind)
         {
             case FaultKind.LeaderIsolation:
@@ -57,7 +57,7 @@ internal sealed class AimedFaultDriver
         {
             then(leader);
         }
-        else if (_world.Time.Now < endUs)
+        else if (_world.Now < endUs)
         {
             _open.In(RetryUs, () => WithLeader(group, endUs, then));
         }
@@ -82,7 +82,7 @@ internal sealed class AimedFaultDriver
                 break;
             case 2:
                 // Its backlog is handled before its timers, in one turn: answers to questions of before the pause must not confirm anything now.
-                leader.Pause(_world.Time.Now + us, fault.Kind);
+                leader.Pause(_world.Now + us, fault.Kind);
                 break;
             case 3:
                 _links.Block(fault, us, _links.Between(node => node == leader.Index).Where(line => line.To == leader.Index));
@@ -156,7 +156,7 @@ internal sealed class AimedFaultDriver
                 leader.Die("killed with entries that few have");
             }
         });
-        if (_world.Time.Now + aloneUs + goneUs < endUs)
+        if (_world.Now + aloneUs + goneUs < endUs)
         {
             // The next leader is struck as soon as it is there, while the last one may still be away.
             _open.In(aloneUs + (goneUs * 3 / 4), () => WithLeader(group, endUs, next => Compete(fault, group, next, endUs)));
@@ -182,7 +182,7 @@ internal sealed class AimedFaultDriver
     {
         if (_replays > 0)
         {
-            _world.Network.ReplayEverywhere(1 + _random.Next(5), FaultKind.AimedReplay);
+            _world.Links.ReplayEverywhere(1 + _random.Next(5), FaultKind.AimedReplay);
         }
     }
 }

@@ -1,101 +1,58 @@
-using System.Buffers;
 using Dike.Node;
 using Dike.Node.Shards;
+using Dike.Transport;
 using Dike.Wire;
 
 namespace Dike.Testing.Simulation;
 
-/// <summary>A client's connection to a node: carries real bytes in both directions, in order, until one end is gone. The node's side of it answers as production does.</summary>
-/// <param name="world">The run.</param>
-/// <param name="node">The node.</param>
-/// <param name="receive">Takes what the node answers.</param>
-internal sealed class ClientSession(SimulatedWorld world, SimulatedNode node, Action<Frame> receive) : IAnswerSink
+/// <summary>A node's end of a client's connection. It gives the client's frames to the production router, and traces both directions.</summary>
+internal sealed class ClientSession(SimulatedWorld world, SimulatedNode node, IConnection connection) : IAnswerSink
 {
-    private readonly ArrayBufferWriter<byte> _body = new(256);
-    private readonly ulong _start = node.StartId;
-    private long _lastToNode;
-    private long _lastToClient;
-
-    public SimulatedNode Node => node;
+    private readonly SimulatedProcess _process = node.Process!;
 
     /// <inheritdoc/>
     public ConnectionBudget Budget { get; } = new(ConnectionBudget.DefaultMaxBytes);
 
-    public bool IsOpen { get; private set; } = true;
+    /// <summary>Where a node listens for clients.</summary>
+    public static string AddressOf(string node) => $"{node}:1";
 
-    /// <summary>Sends a frame to the node.</summary>
-    public void Send(Frame frame)
-    {
-        Frame received = Copy(frame);
-        _lastToNode = Math.Max(_lastToNode, world.Time.Now + 150 + world.Random.Next(100));
-        world.Time.At(_lastToNode, () => Receive(received));
-    }
+    /// <summary>The node's process accepts clients from now on.</summary>
+    public static void Listen(SimulatedWorld world, SimulatedNode node) => world.Network.Bind(node.Process!.Platform, AddressOf(node.Name))
+        .Accept(SimulatedWorld.Limits, connection => new ClientSession(world, node, connection).Start(), static _ => { });
 
     /// <inheritdoc/>
     public void Answer(Frame answer)
     {
-        if (node.StartId == _start && node.IsAlive)
-        {
-            node.Reach(CrashPoint.AfterSend);
-        }
-
-        Frame received = Copy(answer);
+        node.Reach(CrashPoint.AfterSend);
         world.Trace.Note(node.Index, TraceEvent.Answered, (long)answer.Kind, (long)((answer as CallResult)?.Status ?? 0), answer);
-        _lastToClient = Math.Max(_lastToClient, world.Time.Now + 150 + world.Random.Next(100));
-        world.Time.At(_lastToClient, () =>
-        {
-            if (IsOpen)
-            {
-                receive(received);
-            }
-        });
+        connection.Send(answer);
     }
 
-    /// <summary>One end is gone. The node learns it as it learns of every end of a connection.</summary>
-    public void Close()
+    private void Start()
     {
-        if (IsOpen)
+        _process.Sessions.Add(this);
+        connection.Start(FrameReceiver.Of(Receive, _ =>
         {
-            IsOpen = false;
-            if (node.IsAlive && node.StartId == _start)
-            {
-                node.Post(new OwnerGone(this));
-            }
-        }
+            _process.Sessions.Remove(this);
+            _process.Queue.Post(new OwnerGone(this));
+        }));
     }
 
     private void Receive(Frame frame)
     {
-        if (!IsOpen || !node.IsAlive || node.StartId != _start)
+        world.Trace.Note(node.Index, TraceEvent.Asked, (long)frame.Kind, (frame as Call)?.Group ?? 0, frame);
+        if (frame is Hello)
         {
+            Answer(new Welcome(
+                world.Membership.ClusterId, node.Name, node.Incarnation, node.Boot, node.StartId, node.Clock.UtcTicks,
+                SimulatedWorld.Limits.MaxFrameBytes));
             return;
         }
 
-        world.Trace.Note(node.Index, TraceEvent.Asked, (long)frame.Kind, (frame as Call)?.Group ?? 0, frame);
-        switch (frame)
+        _process.Router.OnFrame(this, frame);
+        if (_process.Queue.HasInputs)
         {
-            case Hello:
-                Answer(new Welcome(world.Membership.ClusterId, node.Name, node.Incarnation, node.Boot, node.StartId, node.Clock.UtcTicks, 16 << 20));
-                break;
-            default:
-                Route(node.Process!, frame);
-                break;
+            _process.Queue.Work();
         }
-    }
-
-    private void Route(SimulatedProcess process, Frame frame)
-    {
-        process.Router.OnFrame(this, frame);
-        if (process.Queue.HasInputs)
-        {
-            process.Queue.Work();
-        }
-    }
-
-    private Frame Copy(Frame frame)
-    {
-        _body.ResetWrittenCount();
-        FrameCodec.Write(frame, _body);
-        return FrameCodec.Read(frame.Kind, _body.WrittenSpan);
     }
 }

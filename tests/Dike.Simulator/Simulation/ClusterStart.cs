@@ -3,7 +3,7 @@ using Dike.Wire;
 
 namespace Dike.Testing.Simulation;
 
-/// <summary>Brings a cluster up, as people do: all nodes are started, the ring is created through a client, and then every group must find a leader.</summary>
+/// <summary>Brings a cluster up, as people do: all nodes are started, the rings are created, and then every group must find a leader.</summary>
 internal static class ClusterStart
 {
     private const long LongestUs = 30_000_000;
@@ -20,7 +20,7 @@ internal static class ClusterStart
 
         bool isCreated = false;
         void Create() => world.Clients[0].Begin(
-            new CreateRingRequest(SimulatedWorld.Ring, "simulated", world.Plan.Groups, world.Sizes.Founded) { Timeout = TimeSpan.FromSeconds(5) },
+            new CreateRingRequest(PlanRings.Partitioned, "simulated", world.Plan.Groups, world.Sizes.Founded) { Timeout = TimeSpan.FromSeconds(5) },
             (reply, error) =>
             {
                 isCreated = error is null && reply is RingCreated;
@@ -29,8 +29,8 @@ internal static class ClusterStart
                     world.Time.In(200_000, Create);
                 }
             });
-        world.Time.In(1_000_000, Create);
-        bool Leads() => Enumerable.Range(1, world.Plan.Groups).All(group => world.Observer.LeaderOf(group) >= 0);
+        world.Time.In(1_000_000, world.Plan.SharesLog ? new SharedRingCreator(world, () => isCreated = true).Advance : Create);
+        bool Leads() => world.Rings.Logs.All(group => world.Observer.LeaderOf(group) >= 0);
         return world.Time.Run(LongestUs, () => world.Failure is not null || (isCreated && Leads() && world.Sizes.AreReached()))
             ? world.Failure
             : "The cluster did not come up within 30 s, before any fault.";

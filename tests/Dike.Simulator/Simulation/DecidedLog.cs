@@ -40,19 +40,26 @@ internal sealed class DecidedLog(Action onRaised)
         return null;
     }
 
-    private void Read(int group, EntryBatch batch, long now)
+    private void Read(int log, EntryBatch batch, long now)
     {
         LogBatch decoded = BatchCodec.Decode(batch.Payload);
         ArraySegment<LogEntry> entries = decoded.Entries;
-        VersionModel version = _versions.TryGetValue(group, out VersionModel? known) ? known : _versions[group] = new VersionModel();
+        int group = decoded.Header.Hosted?.Group ?? log;
+        VersionModel version = VersionOf(group);
 
         // A batch without commands moves log time too, and a new leader that has not applied it yet stamps its own with less.
-        long logTime = _logTimes[group] = Math.Max(_logTimes.GetValueOrDefault(group), decoded.Header.LogTime);
+        long logTime = _logTimes[log] = Math.Max(_logTimes.GetValueOrDefault(log), decoded.Header.LogTime);
         for (int index = 0; index < entries.Count; index++)
         {
             if (entries[index].Kind == LogEntryKind.RaiseVersion && version.Raise(entries[index].VersionBefore, entries[index].Version))
             {
                 onRaised();
+            }
+
+            if (entries[index].Kind == LogEntryKind.RingChange)
+            {
+                var join = RingChange.Decode(entries[index].Arguments.Span);
+                VersionOf(join.Ring.Group).Raise(before: 0, join.Version);
             }
 
             if (entries[index].Kind == LogEntryKind.Command)
@@ -78,6 +85,8 @@ internal sealed class DecidedLog(Action onRaised)
             }
         }
     }
+
+    private VersionModel VersionOf(int group) => _versions.GetValueOrDefault(group) ?? (_versions[group] = new VersionModel());
 
     private static SessionRelease[]? ReleasesOf(in LogEntry entry) => CallPurposes.Of(entry.Method, entry.Arguments.Span) == CallPurpose.Release
         ? [.. ((ReleaseResults)SystemCommands.Decode(entry.Arguments.Span)).Releases]

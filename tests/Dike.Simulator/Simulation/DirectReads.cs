@@ -13,8 +13,6 @@ internal sealed class DirectReads(SimulatedWorld world, DeterministicRandom rand
 
     private static readonly TapedCall Tape = SimulatedCalls.Tape(nameof(SimulatedMachine.Read), 0);
 
-    private long _correlation;
-
     /// <summary>Reads a key at a node.</summary>
     /// <param name="node">The node.</param>
     /// <param name="user">Whose call it is; he has no other under way.</param>
@@ -29,22 +27,24 @@ internal sealed class DirectReads(SimulatedWorld world, DeterministicRandom rand
         }
 
         long staleness = kind == OperationKind.BoundedQuery ? 20 + random.Next(500) : 0;
-        long calledAt = world.Time.Now;
+        long calledAt = world.Now;
         Consistency consistency = kind == OperationKind.LinearizableQuery ? Consistency.Linearizable : Consistency.Stale;
         var call = new Call(
-            ++_correlation, world.GroupOf(key), Tape.MachineName, Tape.Method.Tag, IsQuery: true, consistency, CommandId.None, 0, 1, TimeoutMs, key, Tape.Arguments)
+            0, world.GroupOf(key), Tape.MachineName, Tape.Method.Tag, IsQuery: true, consistency, CommandId.None, 0, 1, TimeoutMs, key,
+            Tape.Arguments)
         {
             MaxStalenessMs = (int)staleness,
         };
         bool isAnswered = false;
-        new ClientSession(world, node, frame =>
+        world.Direct.Send(node, call, result =>
         {
-            if (frame is CallResult { Status: CallStatus.Done } result && !isAnswered)
+            if (result.Status == CallStatus.Done && !isAnswered)
             {
                 isAnswered = true;
                 end(new Operation(
-                    ++world.Workload.LastOperation, user, kind, key, Tape.Method.Name, 0, null, calledAt, world.Time.Now, OperationEnd.Done, Tape.Decode(result.Value), result.Slot, staleness * 1_000));
+                    ++world.Workload.LastOperation, user, kind, key, Tape.Method.Name, 0, null, calledAt, world.Now, OperationEnd.Done,
+                    Tape.Decode(result.Value), result.Slot, staleness * 1_000));
             }
-        }).Send(call);
+        });
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dike.Storage;
+using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Simulation;
 
@@ -7,12 +8,10 @@ namespace Dike.Testing.Simulation;
 /// <param name="Incarnation">Whose directory it is.</param>
 /// <param name="Boot">The starts that it has counted.</param>
 /// <param name="Starts">Their ids, the last one first.</param>
-/// <param name="Store">The log.</param>
-/// <param name="Peers">The documents about the other nodes.</param>
-/// <param name="Snapshots">The snapshots.</param>
-internal sealed record DirectoryCopy(ulong Incarnation, ulong Boot, ImmutableArray<ulong> Starts, StoreCopy Store, SimulatedFiles Peers, MemorySnapshotStore Snapshots);
+/// <param name="Store">The log and the files.</param>
+internal sealed record DirectoryCopy(ulong Incarnation, ulong Boot, ImmutableArray<ulong> Starts, StoreCopy Store);
 
 /// <summary>A copy of a <see cref="SimulatedStore"/>.</summary>
 /// <param name="Records">What must be read back from it, with positions.</param>
-/// <param name="Files">The files of the journal; null for a store without one.</param>
-internal sealed record StoreCopy(ImmutableArray<(long Position, LogRecord Record)> Records, SimulatedFiles? Files);
+/// <param name="Files">All files of its disk.</param>
+internal sealed record StoreCopy(ImmutableArray<(long Position, LogRecord Record)> Records, VirtualDisk Files);

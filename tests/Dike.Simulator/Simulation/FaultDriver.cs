@@ -131,7 +131,7 @@ internal sealed class FaultDriver
         {
             for (int to = 0; to < _world.Plan.Nodes; to++)
             {
-                _world.Network[from, to].Heal();
+                _world.Links[from, to].Heal();
             }
         }
 
@@ -194,7 +194,7 @@ internal sealed class FaultDriver
     private PlannedFault Aim(PlannedFault fault)
     {
         bool staysThere = _world.Plan.Durability != Durability.Synced && fault.Kind is FaultKind.LostWrites or FaultKind.TornWrite or FaultKind.DiskError;
-        int[] leaders = staysThere ? [] : [.. Enumerable.Range(1, _world.Plan.Groups).Select(_world.Observer.LeaderOf).Where(node => node >= 0)];
+        int[] leaders = staysThere ? [] : [.. _world.Rings.Logs.Select(_world.Observer.LeaderOf).Where(node => node >= 0)];
         return fault.Kind switch
         {
             FaultKind.FullDisk or FaultKind.SlowDisk or FaultKind.LostWrites or FaultKind.TornWrite or FaultKind.Snapshot when leaders.Length > 0 =>

@@ -144,7 +144,7 @@ internal sealed record PlannedFault(FaultKind Kind, long AtMs, long LengthMs, in
 /// <param name="Seed">Draws what the plan leaves open: delays, workload, contents.</param>
 /// <param name="Nodes">1 to 7.</param>
 /// <param name="Replicas">Replicas per group: 1 to 7, at most <paramref name="Nodes"/>.</param>
-/// <param name="Groups">Partitions of the ring.</param>
+/// <param name="Groups">Partitions of the ring, or the rings of a shared log.</param>
 /// <param name="Clients">Clients, each with one call under way at a time.</param>
 /// <param name="Commands">How many calls the workload makes in all.</param>
 /// <param name="SnapshotEverySlots">After how many slots a replica takes a snapshot: small, so that logs wrap several times.</param>
@@ -158,6 +158,9 @@ internal sealed record FaultPlan(
 
     /// <summary>How many transactions run besides the <see cref="Commands"/>.</summary>
     public int Transactions { get; init; }
+
+    /// <summary>Whether its groups are rings in one shared log, which needs <see cref="Durability.Synced"/>.</summary>
+    public bool SharesLog { get; init; }
 
     /// <summary>Apply shards per node: 2 or 3 for half of the seeds, and none for the others.</summary>
     public int Shards => Seed % 4 >= 2 ? (int)(Seed % 4) : 0;

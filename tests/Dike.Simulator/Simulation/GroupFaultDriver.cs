@@ -24,8 +24,8 @@ internal sealed class GroupFaultDriver(SimulatedWorld world, OpenFaults open)
 
     public void Begin(PlannedFault fault) => Begin(fault, DrawGroup());
 
-    /// <summary>One of the groups of the ring.</summary>
-    public int DrawGroup() => 1 + _random.Next(world.Plan.Groups);
+    /// <summary>One of the groups that have a log, but not the directory.</summary>
+    public int DrawGroup() => world.Rings.Logs[_random.Next(world.Rings.Logs.Length)];
 
     /// <summary>Transfers a group's leadership to a node, or to any if that is -1.</summary>
     public void Transfer(int group, int to, Action done) => Order(group, LeaderOf, MostTries, (core, now, outputs) =>

@@ -20,11 +20,11 @@ internal sealed class GroupSizes(SimulatedWorld world)
     /// <summary>Whether every group has as many voters as the plan says; asks for them otherwise.</summary>
     public bool AreReached()
     {
-        bool areReached = world.Plan.Replicas == Founded || Enumerable.Range(1, world.Plan.Groups).All(IsReached);
-        if (!areReached && world.Time.Now >= _askedAt + RetryUs)
+        bool areReached = world.Plan.Replicas == Founded || world.Rings.Logs.All(IsReached);
+        if (!areReached && world.Now >= _askedAt + RetryUs)
         {
-            _askedAt = world.Time.Now;
-            foreach (int group in Enumerable.Range(1, world.Plan.Groups).Where(group => !IsReached(group) && world.Observer.LeaderOf(group) >= 0))
+            _askedAt = world.Now;
+            foreach (int group in world.Rings.Logs.Where(group => !IsReached(group) && world.Observer.LeaderOf(group) >= 0))
             {
                 world.Nodes[world.Observer.LeaderOf(group)].Post(new GroupOrder(new GroupId(group), (core, _, _) => Ask(core)));
             }

@@ -32,7 +32,7 @@ internal sealed class HealingWatch(SimulatedWorld world)
     /// <summary>The faults are over.</summary>
     public void Begin()
     {
-        for (int group = 1; group <= world.Plan.Groups; group++)
+        foreach (int group in world.Rings.Groups)
         {
             var healing = new Healing(group, world.Keys.First(key => world.GroupOf(key) == group));
             _groups.Add(group, healing);
@@ -46,17 +46,18 @@ internal sealed class HealingWatch(SimulatedWorld world)
 
     private void Look(Healing healing, int looks)
     {
-        RingCore? newest = world.Nodes.Where(node => node.IsAlive).Select(node => node.Shard.Groups.Find(healing.Group)?.Core)
+        int log = world.Rings.LogOf(healing.Group);
+        RingCore? newest = world.Nodes.Where(node => node.IsAlive).Select(node => node.Shard.Groups.Find(log)?.Core)
             .MaxBy(core => core?.Log.Members.Configuration);
         if (healing.RecoveredAt is null && newest is not null && newest.Log.Members.Configuration.Value > healing.Configuration.Value)
         {
             healing.Configuration = newest.Log.Members.Configuration;
-            healing.HealedAt = AfterChange(healing.HealedAt, world.Time.Now, IsHealed(newest));
+            healing.HealedAt = AfterChange(healing.HealedAt, world.Now, IsHealed(newest));
         }
 
         if (healing.HealedAt is null && newest is not null && IsHealed(newest))
         {
-            healing.HealedAt = world.Time.Now;
+            healing.HealedAt = world.Now;
             looks = 0;
         }
 
@@ -100,7 +101,7 @@ internal sealed class HealingWatch(SimulatedWorld world)
     }
 
     /// <summary>Whether nothing is late in a direction because it was slow before.</summary>
-    private bool IsWhole(int from, int to) => world.Network[from, to].LastArrival <= world.Time.Now + LookEveryUs;
+    private bool IsWhole(int from, int to) => world.Links[from, to].LastArrival <= world.Now + LookEveryUs;
 
     private sealed class Healing(int group, string key)
     {

@@ -11,13 +11,10 @@ namespace Dike.Testing.Simulation;
 /// Whom a simulated node lets in: the production roster and list of boots, kept as documents on the node's disk and asked as a node asks them that is dialled or dials. Each start reads them anew;
 /// a directory that was lost begins with what the others know, by the rule of a node that rejoins.
 /// </summary>
-internal sealed class KnownPeers(SimulatedWorld world, SimulatedNode node, DeterministicRandom random)
+internal sealed class KnownPeers(SimulatedWorld world, SimulatedNode node)
 {
-    private const string Place = "/data";
-
     private readonly HashSet<string> _refusals = [];
     private readonly Dictionary<ulong, ulong> _seen = [];
-    private SimulatedFiles _files = new(node.Store.Disk, random);
     private Roster? _roster;
     private PeerBoots? _boots;
 
@@ -29,13 +26,9 @@ internal sealed class KnownPeers(SimulatedWorld world, SimulatedNode node, Deter
 
     private NodeIdentity Self => new(node.Name, node.Incarnation, node.Boot);
 
-    /// <summary>What is on the disk.</summary>
-    public SimulatedFiles Copy() => _files.Copy();
-
     /// <summary>The directory is lost, and a copy of an earlier one is in its place, or none.</summary>
     public void Wipe(DirectoryCopy? copy)
     {
-        _files = copy?.Peers.Copy() ?? new SimulatedFiles(node.Store.Disk, random);
         Starts = copy?.Starts ?? [];
         _seen.Clear();
     }
@@ -49,10 +42,9 @@ internal sealed class KnownPeers(SimulatedWorld world, SimulatedNode node, Deter
     /// <summary>A process reads what its directory knows of the others.</summary>
     /// <returns>False if the directory is a new one and nobody answers who knows the cluster: then it is no member yet.</returns>
     /// <exception cref="IOException">The disk fails, or has no space for a document.</exception>
-    public bool TryRead()
+    public bool TryRead(DataDirectory directory)
     {
         _refusals.Clear();
-        DataDirectory directory = DataDirectory.Open(Place, _files);
         if (directory.ReadDocument(PeerBoots.DocumentName) is null)
         {
             if (!TryJoin(directory))
@@ -120,7 +112,11 @@ internal sealed class KnownPeers(SimulatedWorld world, SimulatedNode node, Deter
             return true;
         }
 
-        SimulatedNode[] there = [.. world.Nodes.Where(other => other != node && other.IsAlive && other.PausedUntil <= world.Time.Now && world.Network.AreConnected(node.Index, other.Index))];
+        SimulatedNode[] there =
+        [
+            .. world.Nodes.Where(other => other != node && other.IsAlive && other.PausedUntil <= world.Now)
+                .Where(other => world.Links.AreConnected(node.Index, other.Index)),
+        ];
         ImmutableArray<string> seeds = [.. world.Nodes.Select(other => other.Name)];
         var answers = there.ToDictionary(
             other => other.Name, other => new FoundingAnswer(other.Name, other.Incarnation, world.Membership.ClusterName, seeds, world.Membership, other.Peers.Roster.State));

@@ -22,12 +22,12 @@ internal sealed class LeadershipWatch(SimulatedWorld world)
     private long _nextLook;
 
     /// <summary>The faults of the plan begin now.</summary>
-    public void FaultsBegin() => _faultsEnd = world.Time.Now + (world.Plan.FaultsUntilMs * 1_000);
+    public void FaultsBegin() => _faultsEnd = world.Now + (world.Plan.FaultsUntilMs * 1_000);
 
     /// <summary>Takes note of what is sound.</summary>
     public void Look()
     {
-        long now = world.Time.Now;
+        long now = world.Now;
         if (now < _nextLook)
         {
             return;
@@ -44,7 +44,7 @@ internal sealed class LeadershipWatch(SimulatedWorld world)
         {
             for (int to = 0; to < world.Plan.Nodes; to++)
             {
-                _checker.LinkSeen(from, to, now, IsSound(world.Network[from, to], now));
+                _checker.LinkSeen(from, to, now, IsSound(world.Links[from, to], now));
             }
         }
 
@@ -62,7 +62,7 @@ internal sealed class LeadershipWatch(SimulatedWorld world)
     /// <returns>Whom it should have left alone, or null.</returns>
     public string? Judge(ObservedReplica replica, Epoch epoch)
     {
-        long now = world.Time.Now;
+        long now = world.Now;
         foreach (SimulatedNode node in world.Nodes)
         {
             // What has gone wrong since the last look is an excuse, too.
@@ -85,13 +85,13 @@ internal sealed class LeadershipWatch(SimulatedWorld world)
     /// <summary>A fault has begun. What it touches is in doubt from now on, however short it is.</summary>
     public void FaultBegan(PlannedFault fault)
     {
-        long now = world.Time.Now;
+        long now = world.Now;
         switch (fault.Kind)
         {
             case FaultKind.LeadershipTransfer or FaultKind.MembershipChange or FaultKind.AimedReplay or FaultKind.AimedCrash or FaultKind.MixedVersions:
                 // An operator goes on trying as long as faults last, at whoever leads then.
                 long end = now < _faultsEnd ? _faultsEnd : now + FaultDriver.LastChanceUs;
-                for (int group = 0; group <= world.Plan.Groups; group++)
+                foreach (int group in world.Rings.Logs.Prepend(0))
                 {
                     _checker.Asked(group, end + LongestAttemptUs);
                 }
@@ -115,7 +115,7 @@ internal sealed class LeadershipWatch(SimulatedWorld world)
     }
 
     /// <summary>A leader has taken an order to hand over. That may have been given again for long, and is carried out between two looks.</summary>
-    public void TransferBegan(int group) => _checker.Asked(group, world.Time.Now);
+    public void TransferBegan(int group) => _checker.Asked(group, world.Now);
 
     /// <summary>Those that the fault may touch; of a partition, whose shape is drawn only when it begins, all.</summary>
     private void DoubtLinks(PlannedFault fault)
@@ -125,16 +125,16 @@ internal sealed class LeadershipWatch(SimulatedWorld world)
             for (int to = 0; to < world.Plan.Nodes; to++)
             {
                 bool isTouched = fault.Node < 0 || from == fault.Node || to == fault.Node;
-                if (isTouched && !IsSound(world.Network[from, to], world.Time.Now))
+                if (isTouched && !IsSound(world.Links[from, to], world.Now))
                 {
-                    _checker.LinkSeen(from, to, world.Time.Now, isSound: false);
+                    _checker.LinkSeen(from, to, world.Now, isSound: false);
                 }
             }
         }
     }
 
     private bool IsSound(SimulatedNode node) =>
-        node is { IsAlive: true, IsDoomed: false, RunsOldCopy: false } && Math.Max(node.PausedUntil, node.ShardPausedUntil) <= world.Time.Now
+        node is { IsAlive: true, IsDoomed: false, RunsOldCopy: false } && Math.Max(node.PausedUntil, node.ShardPausedUntil) <= world.Now
         && node.Clock.IsRight
         && node.Store is { Disk: { SlownessUs: 0, IsFull: false, FailsAt: 0 }, Shortage: null, SpoiledBy: null, IsDamaged: false };
 

@@ -1,3 +1,5 @@
+using Dike.Testing.Virtual;
+
 namespace Dike.Testing.Simulation;
 
 /// <summary>How one direction between two nodes behaves at the moment. All zero: as a good network.</summary>
@@ -34,6 +36,18 @@ internal sealed class LinkConditions
 
     /// <summary>When the line is free again, where bandwidth is limited.</summary>
     public long BusyUntil { get; set; }
+
+    /// <summary>Some old frames, also of earlier connections, which may arrive again.</summary>
+    public List<VirtualFrame> Kept { get; } = [];
+
+    /// <summary>Something could not pass: a hit of every fault that blocks the direction.</summary>
+    public void HitBlocks(FaultProbes probes)
+    {
+        foreach (FaultKind fault in BlockedBy)
+        {
+            probes.Fired(fault);
+        }
+    }
 
     /// <summary>Everything as on a good network again.</summary>
     public void Heal()

@@ -49,14 +49,14 @@ internal sealed class LinkFaultDriver
         (int From, int To)[] blocked = [.. directions];
         foreach ((int from, int to) in blocked)
         {
-            _world.Network[from, to].BlockedBy.Add(fault.Kind);
+            _world.Links[from, to].BlockedBy.Add(fault.Kind);
         }
 
         _open.EndIn(fault, us, () =>
         {
             foreach ((int from, int to) in blocked)
             {
-                _world.Network[from, to].BlockedBy.Remove(fault.Kind);
+                _world.Links[from, to].BlockedBy.Remove(fault.Kind);
             }
         });
     }
@@ -64,7 +64,7 @@ internal sealed class LinkFaultDriver
     /// <summary>Lets some kinds of messages not pass in one direction for a while.</summary>
     public void Filter(PlannedFault fault, long us, int from, int to, IReadOnlyList<long> ordinals)
     {
-        MessageFilter filter = _world.Network[from, to].Filter;
+        MessageFilter filter = _world.Links[from, to].Filter;
         foreach (long ordinal in ordinals)
         {
             filter.Add(ordinal, fault.Kind);
@@ -127,7 +127,7 @@ internal sealed class LinkFaultDriver
     {
         foreach ((int from, int to) in Lines(fault))
         {
-            Set(fault, _world.Network[from, to]);
+            Set(fault, _world.Links[from, to]);
         }
 
         if (fault.Node < 0 && fault.Kind == FaultKind.Loss)
@@ -149,7 +149,7 @@ internal sealed class LinkFaultDriver
             FaultKind.SlowLink => (value => line.Bandwidth = value, line.Bandwidth),
             _ => (value => line.CloggedUntil = (long)value, 0),
         };
-        set(fault.Kind == FaultKind.CloggedLink ? _world.Time.Now + (fault.LengthMs * 1_000) : fault.Rate);
+        set(fault.Kind == FaultKind.CloggedLink ? _world.Now + (fault.LengthMs * 1_000) : fault.Rate);
         _open.EndLater(fault, () => set(before));
     }
 }

@@ -79,6 +79,7 @@ internal sealed class MemoryWatch
         // With transactions, every node is a client too.
         int clients = plan.Clients + (plan.Transactions > 0 ? TransactionWorkload.ClientCount + plan.Nodes : 0);
         int calls = clients * CallsPerClient * CallsPerPause;
+        int keysPerLog = SimulatedWorld.KeysPerGroup * (plan.SharesLog ? plan.Groups : 1);
         foreach ((string name, int limit) in new[]
         {
             (Commands, calls),
@@ -94,7 +95,7 @@ internal sealed class MemoryWatch
             (LogBytes, MostLogBytes(plan.SnapshotEverySlots, world.GroupOptions)),
 
             // No more than the snapshot itself will take, in which every command of the run might wait.
-            (AsideBytes, SimulatedWorld.KeysPerGroup * (StateBytes + ((plan.Commands + plan.Transactions) * DeferralBytes))),
+            (AsideBytes, keysPerLog * (StateBytes + ((plan.Commands + plan.Transactions) * DeferralBytes))),
         })
         {
             // Faults come and go at any time, so that sizes swing over much of what they may be.
@@ -111,7 +112,7 @@ internal sealed class MemoryWatch
     /// <summary>A node's turn has ended.</summary>
     public void Look(SimulatedNode node)
     {
-        long now = _world.Time.Now;
+        long now = _world.Now;
         if (now < _nextSample[node.Index])
         {
             return;
@@ -120,17 +121,22 @@ internal sealed class MemoryWatch
         _nextSample[node.Index] = now + SampleEveryUs;
         (int commands, int queries, int answers, int sessions, long logSlots, long unapplied, int blocks) = (0, 0, 0, 0, 0L, 0L, 0);
         (long commandBytes, long logBytes, long aside) = (0, 0, 0);
-        foreach (GroupHost host in node.Shard.Groups.All)
+        foreach (GroupHost host in node.Shard.Groups.Rings)
         {
             GroupView view = host.Core.View;
             commands += view.Commands;
             queries += view.Queries;
             answers += view.Answers;
             sessions += view.Sessions;
+            commandBytes += view.CommandBytes;
+        }
+
+        foreach (GroupHost host in node.Shard.Groups.All)
+        {
+            GroupView view = host.Core.View;
             logSlots = Math.Max(logSlots, view.LogSlots - BacklogSlots(host.Core));
             blocks = Math.Max(blocks, view.SnapshotBlocks);
             unapplied = Math.Max(unapplied, host.Core.Log.Replica.Decided.Value - host.Core.AppliedRing.Applied.Value);
-            commandBytes += view.CommandBytes;
             logBytes = Math.Max(logBytes, BytesOfLog(host.Core));
             aside = Math.Max(aside, view.SnapshotBytesAside);
         }
@@ -154,7 +160,7 @@ internal sealed class MemoryWatch
     }
 
     /// <summary>The run is over: whether anything kept growing.</summary>
-    public string? End() => _world.Time.Now < ShortestRunUs ? _checker.Failure : _checker.Check();
+    public string? End() => _world.Now < ShortestRunUs ? _checker.Failure : _checker.Check();
 
     /// <summary>The rule for snapshots in bytes: one is due after so many slots or so many bytes, whichever comes first. For the rest see <see cref="SnapshotsBehind"/>.</summary>
     private static int MostLogBytes(int everySlots, GroupOptions options)
@@ -183,7 +189,7 @@ internal sealed class MemoryWatch
     /// </summary>
     private long MiscountedBytes(SimulatedNode node, int commands, long held)
     {
-        long ofConnections = _world.Clients.Sum(client => client.Sessions.Where(session => session.Node == node).Sum(session => session.Budget.Commands.Bytes));
+        long ofConnections = node.Process!.Sessions.Sum(static session => session.Budget.Commands.Bytes);
         return Math.Abs(node.Shard.InFlight.Bytes - held) + Math.Max(0, ofConnections - held) + (commands == 0 ? held : 0);
     }
 

@@ -5,7 +5,7 @@ namespace Dike.Testing.Simulation;
 
 /// <summary>
 /// Which kinds of messages do not pass in one direction, told by their ordinals on the wire. Faults may overlap, so each is counted: a kind passes again when the last one
-/// that stopped it is over. Used by the <see cref="SimulatedNetwork"/>.
+/// that stopped it is over. Used by the <see cref="FaultyLink"/>.
 /// </summary>
 internal sealed class MessageFilter
 {

@@ -88,13 +88,13 @@ internal sealed class NodeFaultDriver(SimulatedWorld world, OpenFaults open, Gro
                 node.Post(new HandOverAsked(() => world.Time.In(0, node.Stop)));
                 return true;
             case FaultKind.Pause when world.Plan.Shards > 0 && fault.AtMs % 2 == 1:
-                node.ShardPausedUntil = Math.Max(node.ShardPausedUntil, world.Time.Now + (fault.LengthMs * 1_000));
+                node.ShardPausedUntil = Math.Max(node.ShardPausedUntil, world.Now + (fault.LengthMs * 1_000));
                 return true;
             case FaultKind.Pause:
-                node.Pause(world.Time.Now + (fault.LengthMs * 1_000), fault.Kind);
+                node.Pause(world.Now + (fault.LengthMs * 1_000), fault.Kind);
                 return true;
             case FaultKind.Suspend:
-                node.Pause(world.Time.Now + (fault.LengthMs * 1_000), fault.Kind);
+                node.Pause(world.Now + (fault.LengthMs * 1_000), fault.Kind);
                 node.Clock.IsStanding = true;
                 return true;
             case FaultKind.DiskError:

@@ -47,11 +47,11 @@ internal sealed class RecoveryWatch
 
     private void Disturbed(Func<int, bool> isHit)
     {
-        for (int group = 1; group <= _world.Plan.Groups; group++)
+        foreach (int group in _world.Rings.Groups)
         {
             if (isHit(group))
             {
-                _since.TryAdd(group, _world.Time.Now);
+                _since.TryAdd(group, _world.Now);
             }
         }
     }

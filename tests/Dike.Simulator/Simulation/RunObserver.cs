@@ -67,10 +67,10 @@ internal sealed class RunObserver
     public RareBranches RareBranches { get; private set; }
 
     /// <summary>The node that leads a group, or -1.</summary>
-    public int LeaderOf(int group) => _leaders.Of(group) is >= 0 and int node && _world.Nodes[node].IsAlive ? node : -1;
+    public int LeaderOf(int group) => LastLeaderOf(group) is >= 0 and int node && _world.Nodes[node].IsAlive ? node : -1;
 
     /// <summary>The node that led a group last, whether it still runs or not, or -1.</summary>
-    public int LastLeaderOf(int group) => _leaders.Of(group);
+    public int LastLeaderOf(int group) => _leaders.Of(_world.Rings.LogOf(group));
 
     /// <summary>Told of a node that has ended and lost what it had not synced.</summary>
     public event Action<SimulatedNode>? NodeLost;
@@ -84,7 +84,6 @@ internal sealed class RunObserver
     public void Starting(SimulatedNode node, Dictionary<GroupId, RecoveredState> recovered)
     {
         node.Store.Durable = record => OnDurable(node, record);
-        node.Store.KeepsSnapshot = (group, slot) => node.Snapshots.List(group).Contains(slot);
         node.Store.Salvaged = (record, unsynced) => OnSalvaged(node, record, unsynced);
         foreach (KeyValuePair<GroupId, RecoveredState> pair in recovered.Where(_ => !node.RunsOldCopy).OrderBy(pair => pair.Key.Value))
         {
@@ -186,10 +185,11 @@ internal sealed class RunObserver
     /// <summary>The replicas of a group were compared at one slot.</summary>
     public void Compared(int group, IEnumerable<ReplicaCheck> checks)
     {
+        int log = _world.Rings.LogOf(group);
         foreach (ReplicaCheck check in checks)
         {
             SimulatedNode node = _world.Nodes.First(candidate => candidate.Name == check.Node);
-            if (check is { Slot: { } slot, StateHash: { } hash } && _seen.TryGetValue((group, node.Index), out ReplicaWatch? seen))
+            if (check is { Slot: { } slot, StateHash: { } hash } && _seen.TryGetValue((log, node.Index), out ReplicaWatch? seen))
             {
                 _agreement.StateHashed(seen.Replica, new Slot(slot), hash);
             }
@@ -211,7 +211,7 @@ internal sealed class RunObserver
             _seen[(group, node.Index)] = seen = new ReplicaWatch(_agreement, replica, seen, core)
             {
                 Fail = Fail,
-                NowUs = () => _world.Time.Now,
+                NowUs = () => _world.Now,
                 OnPlaceChanged = (role, configuration) => _world.Trace.Note(
                     replica.Node, TraceEvent.Became, RunTrace.Pack(replica.Group, (long)role), RunTrace.Pack(configuration.Value, replica.Id.Value)),
                 OnSteppedDown = () => _world.Trace.Note(replica.Node, TraceEvent.Followed, replica.Group),
@@ -231,7 +231,7 @@ internal sealed class RunObserver
     private void RecordDecision(ObservedReplica replica, EntryBatch batch, ulong hash)
     {
         _world.Trace.Note(replica.Node, TraceEvent.Decided, RunTrace.Pack(replica.Group, batch.First.Value), (long)hash, batch);
-        if (_log.Take(replica.Group, batch, hash, _world.Time.Now) is { } difference)
+        if (_log.Take(replica.Group, batch, hash, _world.Now) is { } difference)
         {
             Fail($"{replica}: {difference}.");
         }

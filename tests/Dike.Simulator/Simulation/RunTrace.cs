@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.IO.Hashing;
 using System.Text;
+using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Simulation;
 
@@ -9,7 +10,7 @@ namespace Dike.Testing.Simulation;
 /// Everything that happens in a run, in order: always as a hash, so that two runs can be compared, and as readable lines if somebody asks for them. An event is who, what
 /// and some numbers; hashing those costs little. What they mean is said in words by <see cref="TraceText"/>, and only to a reader.
 /// </summary>
-internal sealed class RunTrace(VirtualTime time, Action<string>? lines)
+internal sealed class RunTrace(EventLoop time, Action<string>? lines)
 {
     private readonly XxHash3 _hash = new();
     private readonly byte[] _buffer = new byte[4 * sizeof(long)];
@@ -30,13 +31,14 @@ internal sealed class RunTrace(VirtualTime time, Action<string>? lines)
     /// <param name="about">What it happens to, for readers alone: it counts for nothing in the hash.</param>
     public void Note(int node, TraceEvent what, long first = 0, long second = 0, object? about = null)
     {
-        BinaryPrimitives.WriteInt64LittleEndian(_buffer, time.Now);
+        BinaryPrimitives.WriteInt64LittleEndian(_buffer, time.Microseconds);
         BinaryPrimitives.WriteInt64LittleEndian(_buffer.AsSpan(8), ((long)node << 32) | (uint)what);
         BinaryPrimitives.WriteInt64LittleEndian(_buffer.AsSpan(16), first);
         BinaryPrimitives.WriteInt64LittleEndian(_buffer.AsSpan(24), second);
         _hash.Append(_buffer);
         lines?.Invoke(string.Create(
-            CultureInfo.InvariantCulture, $"{time.Now / 1000.0,12:F3} ms  {(node < 0 ? "run" : SimulatedNode.NameOf(node)),-4} {TraceText.Of(what, first, second, about)}"));
+            CultureInfo.InvariantCulture,
+            $"{time.Microseconds / 1000.0,12:F3} ms  {NameOf(node),-4} {TraceText.Of(what, first, second, about)}"));
     }
 
     /// <summary>An event with a text of its own, which counts too.</summary>
@@ -45,6 +47,8 @@ internal sealed class RunTrace(VirtualTime time, Action<string>? lines)
         _hash.Append(Encoding.UTF8.GetBytes(text));
         Note(node, TraceEvent.Said, text.Length, 0, text);
     }
+
+    private static string NameOf(int node) => node < 0 ? "run" : SimulatedNode.NameOf(node);
 }
 
 /// <summary>What can happen in a run, with the meaning of the two numbers of each event.</summary>

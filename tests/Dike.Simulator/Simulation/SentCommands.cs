@@ -25,17 +25,17 @@ internal sealed class SentCommands(SimulatedWorld world, DeterministicRandom ran
     public bool SendOld(SimulatedNode to) => _all.Count > 0 && Send(_all[random.Next(_all.Count)], to);
 
     /// <summary>
-    /// Sends copies of a group's latest commands to a node, the last one first: a new leader may hold them and not know yet what became of them, and one that acknowledges the answer of
-    /// another may so get its slot before a copy of that one.
+    /// Sends copies of a log's latest commands to a node, the last one first: a new leader may hold them and not know yet what became of
+    /// them, and one that acknowledges the answer of another may so get its slot before a copy of that one.
     /// </summary>
-    public void SendLatest(int group, SimulatedNode to)
+    public void SendLatest(int log, SimulatedNode to)
     {
         int left = Recent;
         int delay = 0;
         for (int index = _all.Count - 1; index >= 0 && left > 0; index--)
         {
             SentCommand command = _all[index];
-            if (command.Last?.Group == group)
+            if (command.Last is { } call && world.Rings.LogOf(call.Group) == log)
             {
                 left--;
                 delay += random.Next(GapUs);
@@ -53,13 +53,13 @@ internal sealed class SentCommands(SimulatedWorld world, DeterministicRandom ran
             return false;
         }
 
-        new ClientSession(world, to, frame =>
+        world.Direct.Send(to, command.Copy(), answer =>
         {
-            if (frame is CallResult answer && command.Contradiction(answer) is { } contradiction)
+            if (command.Contradiction(answer) is { } contradiction)
             {
                 world.Observer.Fail(contradiction);
             }
-        }).Send(command.Copy());
+        });
         return true;
     }
 }

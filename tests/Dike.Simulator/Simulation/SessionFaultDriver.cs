@@ -16,7 +16,7 @@ internal sealed class SessionFaultDriver(SimulatedWorld world, OpenFaults open)
     public void Begin(PlannedFault fault)
     {
         SimulatedClient client = world.Clients[(int)fault.Variant % world.Clients.Count];
-        if (client.SilentUntil > world.Time.Now)
+        if (client.SilentUntil > world.Now)
         {
             return; // It is silent already.
         }
@@ -43,7 +43,7 @@ internal sealed class SessionFaultDriver(SimulatedWorld world, OpenFaults open)
         }
 
         long us = Math.Max(ShortestUs, fault.LengthMs * 1_000);
-        client.BeSilent(world.Time.Now + us);
+        client.BeSilent(world.Now + us);
         open.EndIn(fault, us, () =>
         {
             client.OnSessionDropped = refused =>

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Dike.Client;
 using Dike.Node.Runtime;
 using Dike.Testing.Checkers;
+using Dike.Testing.Virtual;
 using Dike.Wire;
 
 namespace Dike.Testing.Simulation;
@@ -21,23 +21,24 @@ internal sealed class SimulatedClient : IClientShell
     private readonly SortedDictionary<long, SentCommand> _sent = [];
     private readonly SortedDictionary<long, Func<Operation>> _unfinished = [];
     private readonly ClientCore _core;
-    private readonly SortedDictionary<long, ClientSession> _sessions = [];
+    private readonly Dictionary<long, (SimulatedNode Node, VirtualConnection Connection)> _links = [];
     private readonly SortedDictionary<long, Action<Frame?, Exception?>> _calls = [];
     private readonly List<Action> _postponed = [];
 
     // The node whose process it runs in, if any: then partitions between nodes affect it too.
     private readonly SimulatedNode? _home;
-    private bool _isKilled;
+    private readonly VirtualProcess _process;
     private long _lastCall;
     private long _alarm = long.MaxValue;
 
     public SimulatedClient(SimulatedWorld world, int index, DeterministicRandom random, SimulatedNode? home = null)
     {
         _home = home;
+        _process = home?.Process!.Platform ?? world.NewProcess("client");
         _world = world;
         _index = index;
         _random = random;
-        ImmutableArray<string> endpoints = [.. world.Membership.Members.Select(member => $"{member.Node}:1")];
+        ImmutableArray<string> endpoints = [.. world.Membership.Members.Select(member => ClientSession.AddressOf(member.Node))];
         var settings = new ClientSettings(endpoints, CallTimeout, home is null ? 64 : GroupClient.MaxInFlight, 16 << 20, "simulation");
         _core = new ClientCore(settings, this, () => _random.NextUInt64());
     }
@@ -46,9 +47,6 @@ internal sealed class SimulatedClient : IClientShell
 
     /// <summary>Calls that have not ended.</summary>
     public int Open => _calls.Count;
-
-    /// <summary>Its connections.</summary>
-    public IEnumerable<ClientSession> Sessions => _sessions.Values;
 
     /// <summary>Calls whose end nobody has heard of, as of now: what a run that ends leaves behind may have taken effect all the same.</summary>
     public IEnumerable<Operation> Unfinished => _unfinished.Values.Select(call => call());
@@ -59,7 +57,7 @@ internal sealed class SimulatedClient : IClientShell
     /// <summary>Told of every command that was refused because its session is unknown to its group and may have been dropped.</summary>
     public Action<Call> OnSessionDropped { get; set; } = static _ => { };
 
-    private TimeSpan Now => TimeSpan.FromMicroseconds(_world.Time.Now);
+    private TimeSpan Now => TimeSpan.FromMicroseconds(_world.Now);
 
     /// <summary>Begins any call.</summary>
     public void Begin(CallRequest request, Action<Frame?, Exception?> end)
@@ -95,7 +93,7 @@ internal sealed class SimulatedClient : IClientShell
     /// <param name="end">Takes what came of it.</param>
     public void Call(int user, string key, string method, OperationKind kind, long argument, int padding, Action<Operation> end)
     {
-        if (SilentUntil > _world.Time.Now)
+        if (SilentUntil > _world.Now)
         {
             _postponed.Add(() => Call(user, key, method, kind, argument, padding, end));
             return;
@@ -103,7 +101,7 @@ internal sealed class SimulatedClient : IClientShell
 
         TapedCall tape = SimulatedCalls.Tape(method, argument, padding);
         long staleness = kind == OperationKind.BoundedQuery ? 200 + _random.Next(800) : 0;
-        long calledAt = _world.Time.Now;
+        long calledAt = _world.Now;
         long number = ++_world.Workload.LastOperation;
         Consistency consistency = kind is OperationKind.Command or OperationKind.LinearizableQuery ? Consistency.Linearizable : Consistency.Stale;
         SentCommand? sent = kind == OperationKind.Command ? new SentCommand(tape.Decode) : null;
@@ -113,7 +111,7 @@ internal sealed class SimulatedClient : IClientShell
         }
 
         _world.Trace.Note(-1, TraceEvent.Called, RunTrace.Pack(_index, number), (long)kind, _world.Trace.IsRead ? $"{method}('{key}') by {user}" : null);
-        var request = new KeyedRequest(SimulatedWorld.Ring, tape.MachineName, tape.Method, consistency, key, tape.Arguments, null)
+        var request = new KeyedRequest(_world.Rings.RingOf(key), tape.MachineName, tape.Method, consistency, key, tape.Arguments, null)
         {
             Timeout = CallTimeout,
             MaxStaleness = TimeSpan.FromMilliseconds(staleness),
@@ -127,7 +125,7 @@ internal sealed class SimulatedClient : IClientShell
             OperationEnd how = sent?.Judge(EndOf(result, error)) ?? EndOf(result, error);
             long value = how == OperationEnd.Done && result is not null ? tape.Decode(result.Value) : 0;
             var operation = new Operation(
-                number, user, kind, key, method, argument, sent?.Id, calledAt, _world.Time.Now, how, value, result?.Slot ?? 0, staleness * 1_000);
+                number, user, kind, key, method, argument, sent?.Id, calledAt, _world.Now, how, value, result?.Slot ?? 0, staleness * 1_000);
             _world.Trace.Note(-1, TraceEvent.Returned, RunTrace.Pack(_index, number), ((long)how << 56) | (value & ((1L << 56) - 1)), operation);
             _sent.Remove(argument);
             sent?.Ended(operation);
@@ -140,36 +138,16 @@ internal sealed class SimulatedClient : IClientShell
         });
     }
 
-    /// <summary>A node ended: who was connected learns it, a moment later.</summary>
-    public void NodeGone(int node)
-    {
-        foreach (KeyValuePair<long, ClientSession> session in _sessions.Where(session => session.Value.Node.Index == node).ToArray())
-        {
-            Drop(session.Key, "the node is gone");
-        }
-    }
-
-    /// <summary>Its process has ended: connections close and nothing is retried.</summary>
-    public void Kill()
-    {
-        _isKilled = true;
-        _core.CancelAll();
-        foreach (long link in _sessions.Keys.ToArray())
-        {
-            Drop(link, "the client's process has ended");
-        }
-    }
-
-    private bool Reaches(SimulatedNode node) => _home is null || _home == node || _world.Network.AreConnected(_home.Index, node.Index);
+    private bool Reaches(SimulatedNode node) => _home is null || _home == node || _world.Links.AreConnected(_home.Index, node.Index);
 
     /// <summary>A frame from a node.</summary>
-    private void Receive(long link, Frame frame)
+    private void Receive(long link, SimulatedNode node, VirtualConnection connection, Frame frame)
     {
-        if (_sessions.TryGetValue(link, out ClientSession? session) && !Reaches(session.Node))
+        if (!Reaches(node))
         {
-            Drop(link, "the connection broke");
+            connection.Abort("the connection broke");
         }
-        else if (session is not null)
+        else
         {
             if (frame is CallResult { Status: CallStatus.SessionExpired } refused
                 && _sent.Values.FirstOrDefault(sent => sent.Last?.Correlation == refused.Correlation)?.Last is { } call)
@@ -182,34 +160,26 @@ internal sealed class SimulatedClient : IClientShell
         }
     }
 
-    void IClientShell.Connect(long linkId, string address)
+    void IClientShell.Connect(long linkId, string address) => _process.In(300 + _random.Next(700), () =>
     {
-        int node = int.Parse(address.AsSpan(1, address.IndexOf(':', StringComparison.Ordinal) - 1), CultureInfo.InvariantCulture);
-        _world.Time.In(300 + _random.Next(700), () =>
+        SimulatedNode node = _world.Nodes.First(candidate => ClientSession.AddressOf(candidate.Name) == address);
+        if (Reaches(node) && _world.Network.Connect(_process, address, SimulatedWorld.Limits) is { } connection)
         {
-            if (_isKilled)
-            {
-                return;
-            }
+            _links[linkId] = (node, connection);
+            connection.Start(FrameReceiver.Of(frame => Receive(linkId, node, connection, frame), reason => OnClosed(linkId, reason)));
+            _core.OnConnected(linkId, Now);
+        }
+        else
+        {
+            _core.OnDown(linkId, "nobody listens there", Now);
+        }
 
-            SimulatedNode to = _world.Nodes[node];
-            if (to.IsAlive && Reaches(to))
-            {
-                _sessions[linkId] = new ClientSession(_world, to, frame => Receive(linkId, frame));
-                _core.OnConnected(linkId, Now);
-            }
-            else
-            {
-                _core.OnDown(linkId, "nobody listens there", Now);
-            }
-
-            ArmTimer();
-        });
-    }
+        ArmTimer();
+    });
 
     bool IClientShell.Send(long linkId, Frame frame)
     {
-        if (!_sessions.TryGetValue(linkId, out ClientSession? session))
+        if (!_links.TryGetValue(linkId, out (SimulatedNode Node, VirtualConnection Connection) link) || link.Connection.IsClosed)
         {
             return false;
         }
@@ -223,21 +193,20 @@ internal sealed class SimulatedClient : IClientShell
             _world.Workload.OnSent(sent, isFirst);
         }
 
-        if (!Reaches(session.Node) || _world.Workload.LosesFrame())
+        if (!Reaches(link.Node) || _world.Workload.LosesFrame())
         {
-            _world.Time.In(0, () => Drop(linkId, "the connection broke"));
+            link.Connection.Abort("the connection broke");
             return true;
         }
 
-        session.Send(frame);
-        return true;
+        return link.Connection.Send(frame);
     }
 
     void IClientShell.Disconnect(long linkId, string address, string reason)
     {
-        if (_sessions.Remove(linkId, out ClientSession? session))
+        if (_links.Remove(linkId, out (SimulatedNode Node, VirtualConnection Connection) link))
         {
-            session.Close();
+            link.Connection.Abort(reason);
         }
     }
 
@@ -246,7 +215,7 @@ internal sealed class SimulatedClient : IClientShell
         if (_calls.Remove(callId, out Action<Frame?, Exception?>? end))
         {
             // Out of the core first: what follows may begin the next call.
-            _world.Time.In(0, () => end(reply, error));
+            _process.In(0, () => end(reply, error));
         }
     }
 
@@ -260,31 +229,27 @@ internal sealed class SimulatedClient : IClientShell
         _ => OperationEnd.Unknown,
     };
 
-    private void Drop(long link, string reason)
+    private void OnClosed(long link, string reason)
     {
-        if (_sessions.Remove(link, out ClientSession? session))
+        if (_links.Remove(link))
         {
-            session.Close();
-            _world.Time.In(200, () =>
-            {
-                _core.OnDown(link, reason, Now);
-                ArmTimer();
-            });
+            _core.OnDown(link, reason, Now);
+            ArmTimer();
         }
     }
 
     private void ArmTimer()
     {
-        if (_isKilled || _core.Due == TimeSpan.MaxValue)
+        if (_core.Due == TimeSpan.MaxValue)
         {
             return;
         }
 
-        long due = Math.Max(_world.Time.Now, (long)_core.Due.TotalMicroseconds + 1);
+        long due = Math.Max(_world.Now, (long)_core.Due.TotalMicroseconds + 1);
         if (due < _alarm)
         {
             _alarm = due;
-            _world.Time.At(due, () => OnTimer(due));
+            _process.In(due - _world.Now, () => OnTimer(due));
         }
     }
 

@@ -1,22 +1,22 @@
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Storage.Files;
+using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Simulation;
 
 /// <summary>
-/// The production journal on simulated files: its formats, its writer, its space and its recovery, without its thread. Small segments, so that even a short run goes through many. Called by
-/// <see cref="SimulatedStore"/>, which knows what must come back, and does in virtual time what the thread would.
+/// The production journal on a virtual disk: its formats, its writer, its space and its recovery, without its thread. Small segments, so that
+/// even a short run goes through many. Called by <see cref="SimulatedStore"/>, which knows what must come back,
+/// and does in virtual time what the thread would.
 /// </summary>
 internal sealed class SimulatedJournal
 {
-    private const string Place = "/data";
     private const string SegmentSuffix = ".segment";
 
     private readonly StoreIdentity _owner;
     private readonly DeterministicRandom _random;
     private readonly WriteAheadLogOptions _options;
-    private SimulatedFiles _files;
     private JournalFiles? _journal;
     private RecoveredJournal? _recovered;
     private JournalWriter? _writer;
@@ -28,8 +28,7 @@ internal sealed class SimulatedJournal
     {
         _owner = new StoreIdentity(new Guid("01020304-0506-4708-890a-0b0c0d0e0f10"), node, 1);
         _random = random;
-        Disk = new SimulatedDisk(random);
-        _files = new SimulatedFiles(Disk, random);
+        Disk = new FaultyDisk(random);
 
         // What is left of a segment is all that there is on a full disk: some nodes soon have nothing, others get through.
         int segmentBytes = (random.Next(2) == 0 ? 16 : 64) * BlockFormat.BlockBytes;
@@ -37,10 +36,12 @@ internal sealed class SimulatedJournal
     }
 
     /// <summary>The disk under its files.</summary>
-    public SimulatedDisk Disk { get; }
+    public FaultyDisk Disk { get; }
 
     /// <summary>What has damaged a synced block, or will with the next write; null if nothing has.</summary>
-    public FaultKind? DamagedBy => _rottenLsn is not null ? FaultKind.BitRot : Disk.Misdirects || _files.MisdirectedLsn is not null ? FaultKind.MisdirectedWrite : null;
+    public FaultKind? DamagedBy => _rottenLsn is not null ? FaultKind.BitRot
+        : Disk.Misdirects || Disk.MisdirectedLsn is not null ? FaultKind.MisdirectedWrite
+        : null;
 
     /// <inheritdoc cref="JournalWriter.Shortage"/>
     public string? Shortage => _writer?.Shortage;
@@ -48,10 +49,7 @@ internal sealed class SimulatedJournal
     /// <inheritdoc cref="JournalWriter.HasNext"/>
     public bool HasNext => _writer is not { HasNext: false };
 
-    /// <summary>How long all its files are, in bytes.</summary>
-    public long FileBytes => _files.ContentsOf("").Sum(static content => (long)content.Length);
-
-    private long? DamagedLsn => _rottenLsn ?? _files.MisdirectedLsn;
+    private long? DamagedLsn => _rottenLsn ?? Disk.MisdirectedLsn;
 
     /// <summary>How many blocks were given up, because nobody needed them any more.</summary>
     public long GivenUp => (_journal?.FirstLsn ?? 1) - 1;
@@ -102,7 +100,7 @@ internal sealed class SimulatedJournal
     public List<LogRecord> Recover(Func<GroupId, Slot, bool> isKept, out bool isSalvaged)
     {
         Drop();
-        _files.Revive();
+        Disk.Revive();
         List<LogRecord> records;
         try
         {
@@ -137,7 +135,7 @@ internal sealed class SimulatedJournal
         }
 
         _rottenLsn = null;
-        _files.ForgetMisdirected();
+        Disk.MisdirectedLsn = null;
         return records;
     }
 
@@ -153,7 +151,7 @@ internal sealed class SimulatedJournal
 
     private List<LogRecord> Read()
     {
-        _journal = JournalFiles.Open(DataDirectory.Open(Place, _files), _owner, _options.SegmentBytes);
+        _journal = JournalFiles.Open(Disk.OpenDirectory(), _owner, _options.SegmentBytes);
         var records = new List<LogRecord>();
         _recovered = JournalRecovery.Run(_journal, records.Add);
         return records;
@@ -203,7 +201,7 @@ internal sealed class SimulatedJournal
     public int CrashAfterFailure(ReadOnlySpan<LogRecord> batch)
     {
         Drop();
-        return _files.HasLanded ? batch.Length : 0;
+        return Disk.HasLanded ? batch.Length : 0;
     }
 
     /// <summary>Writes the last batch of a process: all of it, or at least one sector less.</summary>
@@ -212,7 +210,7 @@ internal sealed class SimulatedJournal
     {
         if (!isWhole)
         {
-            _files.DieWritingNext();
+            Disk.DieWritingNext();
         }
 
         try
@@ -223,7 +221,7 @@ internal sealed class SimulatedJournal
         }
         catch (IOException)
         {
-            return _files.HasLanded;
+            return Disk.HasLanded;
         }
     }
 
@@ -239,14 +237,17 @@ internal sealed class SimulatedJournal
     /// <returns>False if there is no such block: damage to the last batch of all looks like a write that never ended.</returns>
     private bool Rot()
     {
-        var written = new List<(byte[] File, int At, BlockHeader Header)>();
-        foreach (byte[] file in _files.ContentsOf(SegmentSuffix))
+        var written = new List<(FileContent File, long At, BlockHeader Header)>();
+        byte[] bytes = new byte[BlockFormat.BlockBytes];
+        foreach (FileContent file in Disk.Files.Paths.Where(path => path.EndsWith(SegmentSuffix, StringComparison.Ordinal)).Select(Disk.Files.Find))
         {
             // A file whose header an earlier fault has spoiled holds no block that counts.
-            long? generation = SegmentHeader.Read(file.AsSpan(0, BlockFormat.BlockBytes), out string? _)?.Generation;
-            for (int at = BlockFormat.BlockBytes; at < file.Length; at += BlockFormat.BlockBytes)
+            file.Read(bytes, 0);
+            long? generation = SegmentHeader.Read(bytes, out string? _)?.Generation;
+            for (long at = BlockFormat.BlockBytes; at < file.Length; at += BlockFormat.BlockBytes)
             {
-                if (BlockFormat.TryReadHeader(file.AsSpan(at, BlockFormat.BlockBytes), out BlockHeader header) && header.Generation == generation)
+                file.Read(bytes, at);
+                if (BlockFormat.TryReadHeader(bytes, out BlockHeader header) && header.Generation == generation)
                 {
                     written.Add((file, at, header));
                 }
@@ -255,31 +256,28 @@ internal sealed class SimulatedJournal
 
         // Where a block holds nothing, nothing can be lost.
         BlockHeader last = written.Select(one => one.Header).MaxBy(header => (header.Run, header.Lsn));
-        (byte[] File, int At, BlockHeader Header)[] covered =
+        (FileContent File, long At, BlockHeader Header)[] covered =
             [.. written.Where(one => one.Header.Lsn < last.Lsn - last.Index && one.Header.Lsn >= _journal!.FirstLsn && one.Header.Used > 0)];
         if (covered.Length == 0)
         {
             return false;
         }
 
-        (byte[] hit, int place, BlockHeader block) = covered[_random.Next(covered.Length)];
+        (FileContent hit, long place, BlockHeader block) = covered[_random.Next(covered.Length)];
 
         // A block begins with its checksum: where only that has changed, nothing is lost, and nobody need notice.
-        hit[place + sizeof(ulong) + _random.Next(BlockFormat.HeaderBytes - sizeof(ulong) + block.Used)] ^= (byte)(1 << _random.Next(8));
+        hit.Read(bytes, place);
+        bytes[sizeof(ulong) + _random.Next(BlockFormat.HeaderBytes - sizeof(ulong) + block.Used)] ^= (byte)(1 << _random.Next(8));
+        hit.Write(bytes, place);
         _rottenLsn = block.Lsn;
         return true;
     }
 
-    /// <summary>What is on the disk, while no process uses it.</summary>
-    public SimulatedFiles Copy() => _files.Copy();
-
-    /// <summary>The directory is lost, and a copy of an earlier one is in its place, or none.</summary>
-    public void Wipe(SimulatedFiles? copy)
+    /// <summary>The directory is lost.</summary>
+    public void Forget()
     {
         Drop();
-        _files = copy?.Copy() ?? new SimulatedFiles(Disk, _random);
         (_journal, _recovered, _rottenLsn, _salvage) = (null, null, null, null);
-        Disk.Misdirects = false;
     }
 
     private void Drop()

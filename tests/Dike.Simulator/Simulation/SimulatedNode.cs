@@ -8,8 +8,8 @@ using Dike.Storage;
 namespace Dike.Testing.Simulation;
 
 /// <summary>
-/// One node of the simulated cluster: the production shard with everything in it, on a simulated disk, network and clock. It lives from a start to a stop or a crash and keeps
-/// between them what a data directory keeps: journal, identity, what it knows of the others, marks. Its turns are events of the virtual time.
+/// One node of the simulated cluster: the production shard with everything in it, on the test kit's disk, network and clock.
+/// Its processes live from a start to a stop or a crash. It gives them their turns itself, so that a plan can pause or kill them anywhere.
 /// </summary>
 internal sealed class SimulatedNode
 {
@@ -28,15 +28,15 @@ internal sealed class SimulatedNode
         _random = random;
         Name = NameOf(index);
         Incarnation = IncarnationOf(index, 0);
-        Clock = new NodeClock(world.Time);
+        Clock = new FaultyClock(world.Time);
         Crash = new ImpendingCrash(world, this, random);
         // Nodes write and read with the production journal. Where entries may be lost, half of them lose record by record, which it does not, but another store may.
         bool keepsRecords = world.Plan.Durability != Durability.Synced && random.Next(2) == 0;
         Store = new SimulatedStore(world.Time, random, keepsRecords ? null : new SimulatedJournal(Name, random));
         Store.Disk.Hit = world.Probes.Fired;
         Clock.Hit = world.Probes.Fired;
-        Peers = new KnownPeers(world, this, random);
-        Snapshots = new MemorySnapshotStore { Writing = Store.Disk.WriteSnapshot };
+        Peers = new KnownPeers(world, this);
+        Store.KeepsSnapshot = (group, slot) => SnapshotFiles.Open(Store.Disk.OpenDirectory()).List(group).Contains(slot);
     }
 
     public int Index { get; }
@@ -54,14 +54,9 @@ internal sealed class SimulatedNode
     /// <summary>Whom it lets in.</summary>
     public KnownPeers Peers { get; }
 
-    public NodeClock Clock { get; }
+    public FaultyClock Clock { get; }
 
     public SimulatedStore Store { get; }
-
-    public SimulatedMarks Marks { get; private set; } = new();
-
-    /// <summary>Its snapshots, on its disk.</summary>
-    public MemorySnapshotStore Snapshots { get; private set; }
 
     /// <summary>Null while the node is down.</summary>
     public SimulatedProcess? Process { get; private set; }
@@ -92,7 +87,7 @@ internal sealed class SimulatedNode
     /// <summary>Until when it stands still, in virtual microseconds.</summary>
     public long PausedUntil { get; private set; }
 
-    /// <summary>Until when a handler blocks the apply shard of group 1, while the rest of the node works.</summary>
+    /// <summary>Until when a handler blocks the apply shard of the first log, while the rest of the node works.</summary>
     public long ShardPausedUntil { get; set; }
 
     /// <summary>The running shard.</summary>
@@ -109,22 +104,11 @@ internal sealed class SimulatedNode
         Invariant.Require(!IsAlive, $"{Name} runs");
         Crash.Begin();
         CrashPoint? crash = Crash.TakeRecovery();
-        if (Read(isKilled: crash == CrashPoint.DuringRecovery) is not { } recovered)
+        if (!TryOpen(isKilled: crash == CrashPoint.DuringRecovery))
         {
             return;
         }
 
-        Boot++;
-        StartId++;
-        Peers.Started(StartId);
-        (PausedUntil, ShardPausedUntil) = (0, 0);
-        _world.Trace.Note(Index, TraceEvent.Started, (long)Incarnation, (long)Boot);
-        _world.Observer.Starting(this, recovered);
-        ulong start = StartId;
-        Store.Start(position => OnSynced(start, position), error => _world.Time.In(0, () => Die(start, error.Message)));
-        Marks.Begin((group, mark) => Post(new MarkSaved(group, mark)));
-        Process = new SimulatedProcess(_world, this, recovered);
-        Process.Queue.OnWake = Wake;
         RunningBuild = Build;
         if (crash is { } point)
         {
@@ -134,24 +118,27 @@ internal sealed class SimulatedNode
         Step(() => Shard.Start(Now()));
         if (IsAlive)
         {
-            _world.Network.Join(this);
+            ClientSession.Listen(_world, this);
+            _world.Links.Join(this);
             _isTurnDue = false;
-            Tick(start);
+            Tick(StartId);
         }
     }
 
-    /// <summary>What a new process reads and syncs before it begins to work; null if it does not get so far: it is killed, or its disk fails or has no space for the first write.</summary>
-    private Dictionary<GroupId, RecoveredState>? Read(bool isKilled)
+    /// <summary>Makes a process from what the disk holds. False if it is killed meanwhile, or its disk fails or has no space.</summary>
+    private bool TryOpen(bool isKilled)
     {
         string reason = "killed while it recovers";
         try
         {
             Dictionary<GroupId, RecoveredState> recovered = Recover();
-            bool isMember = Peers.TryRead();
+            DataDirectory directory = Store.Disk.OpenDirectory();
+            bool isMember = Peers.TryRead(directory);
             if (isMember && !isKilled)
             {
                 Store.Harden();
-                return recovered;
+                Open(directory, recovered);
+                return true;
             }
 
             reason = isMember ? reason : "nobody answers who knows the cluster";
@@ -162,7 +149,21 @@ internal sealed class SimulatedNode
         }
 
         End(reason, losesUnsynced: true);
-        return null;
+        return false;
+    }
+
+    private void Open(DataDirectory directory, Dictionary<GroupId, RecoveredState> recovered)
+    {
+        Boot++;
+        StartId++;
+        Peers.Started(StartId);
+        (PausedUntil, ShardPausedUntil) = (0, 0);
+        _world.Trace.Note(Index, TraceEvent.Started, (long)Incarnation, (long)Boot);
+        _world.Observer.Starting(this, recovered);
+        ulong start = StartId;
+        Store.Start(position => OnSynced(start, position), error => _world.Time.In(0, () => Die(start, error.Message)));
+        Process = new SimulatedProcess(_world, this, directory, recovered);
+        Process.Queue.OnWake = Wake;
     }
 
     /// <summary>What the disk holds. A damaged journal is refused, and the operator replaces the directory.</summary>
@@ -186,7 +187,7 @@ internal sealed class SimulatedNode
     private void Wake()
     {
         ScheduleTurn();
-        if (_pausedBy is { } fault && _world.Time.Now < PausedUntil)
+        if (_pausedBy is { } fault && _world.Now < PausedUntil)
         {
             _world.Probes.Fired(fault);
             _pausedBy = null;
@@ -225,8 +226,8 @@ internal sealed class SimulatedNode
         }
     }
 
-    /// <summary>What its directory holds, but for its marks; only while the node does not run.</summary>
-    public DirectoryCopy Copy() => new(Incarnation, Boot, Peers.Starts, Store.Copy(), Peers.Copy(), Snapshots.Copy());
+    /// <summary>What its directory holds; only while the node does not run.</summary>
+    public DirectoryCopy Copy() => new(Incarnation, Boot, Peers.Starts, Store.Copy());
 
     /// <summary>The directory is lost; only while the node does not run.</summary>
     public void Wipe() => Replace(IncarnationOf(Index, ++Wipes), null);
@@ -238,8 +239,6 @@ internal sealed class SimulatedNode
     {
         Invariant.Require(!IsAlive, $"{Name} runs");
         Store.Wipe(copy?.Store);
-        Marks = new SimulatedMarks();
-        Snapshots = copy?.Snapshots.Copy() ?? new MemorySnapshotStore { Writing = Store.Disk.WriteSnapshot };
         Incarnation = incarnation;
         Boot = copy?.Boot ?? 0;
         Peers.Wipe(copy);
@@ -296,7 +295,7 @@ internal sealed class SimulatedNode
             _isTurnDue = true;
             ulong start = StartId;
             long due = ++_lastDue;
-            _world.Time.At(Math.Max(PausedUntil, _world.Time.Now + 10 + _random.Next(30)), () => Turn(start, due));
+            _world.Time.At(Math.Max(PausedUntil, _world.Now + 10 + _random.Next(30)), () => Turn(start, due));
         }
     }
 
@@ -308,7 +307,7 @@ internal sealed class SimulatedNode
         }
 
         _isTurnDue = false;
-        if (_world.Time.Now < PausedUntil)
+        if (_world.Now < PausedUntil)
         {
             ScheduleTurn();
             return;
@@ -360,22 +359,22 @@ internal sealed class SimulatedNode
 
     private void End(string reason, bool losesUnsynced)
     {
-        Process?.End();
-        Process = null;
+        (SimulatedProcess? process, Process) = (Process, null);
+        process?.End();
         Crash.End();
         AskedSnapshots.Clear();
-        if (!losesUnsynced && Store.TryFlush())
-        {
-            Marks.StopClean();
-        }
-        else
+        if (losesUnsynced || !Store.TryFlush() || !process!.TryNoteStopped())
         {
             FaultKind? spoiledBy = Store.SpoiledBy;
             _world.Observer.Lost(this, Store.Crash(losesAll: _random.Next(4) == 0), spoiledBy);
         }
 
+        if (_random.Next(2) == 0)
+        {
+            Store.Disk.Files.LosePower();
+        }
+
         _world.Trace.Note(Index, TraceEvent.Stopped, 0, 0, reason);
-        _world.Network.Leave(Index);
         _world.NodeEnded(this, reason);
     }
 }

@@ -7,6 +7,7 @@ using Dike.Node.Runtime;
 using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;
+using Dike.Testing.Virtual;
 using Dike.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -20,52 +21,61 @@ internal sealed class SimulatedProcess : IServiceProvider
 
     private readonly SimulatedWorld _world;
     private readonly SimulatedNode _node;
-    private bool _isEnded;
+    private readonly ApplyMarks _marks;
+    private SimulatedClient? _client;
+    private ClusterMap? _map;
 
-    public SimulatedProcess(SimulatedWorld world, SimulatedNode node, Dictionary<GroupId, RecoveredState> recovered)
+    /// <exception cref="IOException">The disk fails.</exception>
+    public SimulatedProcess(SimulatedWorld world, SimulatedNode node, DataDirectory directory, Dictionary<GroupId, RecoveredState> recovered)
     {
         _world = world;
         _node = node;
+        Platform = world.NewProcess(node.Name, node.Clock.Host);
         DikeNodeOptions options = MakeOptions();
         var identity = new NodeIdentity(node.Name, node.Incarnation, node.Boot) { Starts = node.Peers.Starts };
         Queue = new ShardQueue(options.Limits.MaxInFlight);
+        _marks = new ApplyMarks(directory, identity, Queue, path => world.Observer.Fail($"{node.Name} finds the document '{path}' damaged."));
 
         // As little recent log as a group allows, so that short runs read from their stores.
         var tuning = new ShardTuning(world.GroupOptions, 256 << 10, 4 * world.GroupOptions.MaxCheckpointLogBytes, RecentLogBytes: 0);
-        var features = new FeatureGate();
         Shard = NodeComposition.MakeMember(options, tuning, new MemberEnvironment
         {
             Identity = identity,
             Membership = world.Membership,
-            Features = features,
+            Features = Features,
             Roster = node.Peers.Roster,
             Scaling = null,
+            Hosting = world.Plan.SharesLog ? ReadMap : null,
             Queue = Queue,
             Store = new CrashingStore(node.Store, node, world.Trace),
             Recovered = recovered,
-            Snapshots = new SimulatedSnapshots(world, node, node.Snapshots, node.StartId),
-            Marks = node.Marks,
-            RetryMarks = static () => { }, // Simulated marks take no disk space, so none is ever late.
-            RunAside = work => In(300 + world.Random.Next(3_000), () => Queue.Post(work())),
-            RunShard = shard => In(10 + world.Random.Next(400), () => EndRound(shard)),
+            Snapshots = new SimulatedSnapshots(world, node, SnapshotFiles.Open(directory), Platform),
+            Marks = _marks,
+            RetryMarks = _marks.WriteLate,
+            RunAside = work => Platform.In(300 + world.Random.Next(3_000), () => Queue.Post(work())),
+            RunShard = shard => Platform.In(10 + world.Random.Next(400), () => EndRound(shard)),
 
             // As in production, the probe's sync causes no turn: the next tick notices it.
-            ProbeDisk = () => In(ProbeUs + node.Store.Disk.SlownessUs, () => Queue.PostQuietly(new ProbeSynced())),
+            ProbeDisk = () => Platform.In(ProbeUs + node.Store.Disk.SlownessUs, () => Queue.PostQuietly(new ProbeSynced())),
             BeginCall = BeginCall,
-            AddressOf = static name => $"{name}:1",
+            AddressOf = ClientSession.AddressOf,
             OnStalled = reason => world.Trace.Say(node.Index, reason),
             Loggers = NullLoggerFactory.Instance,
             Stopping = CancellationToken.None,
         }).Shard;
         var local = new LocalNode(identity, world.Membership.ClusterName, [], options.Limits.MaxFrameBytes, () => world.Membership)
         {
-            Platform = options.Platform,
+            Platform = Platform,
             Membership = world.Membership,
-            Features = features,
+            Features = Features,
             Roster = node.Peers.Roster,
         };
         Router = NodeComposition.MakeRouter(options, local, Queue, () => Shard.Routes);
     }
+
+    public VirtualProcess Platform { get; }
+
+    public FeatureGate Features { get; } = new();
 
     public ShardQueue Queue { get; }
 
@@ -73,16 +83,29 @@ internal sealed class SimulatedProcess : IServiceProvider
 
     public Router Router { get; }
 
-    /// <summary>The client for calls between groups; null before the first.</summary>
-    public SimulatedClient? Client { get; private set; }
+    /// <summary>The open connections of clients.</summary>
+    public List<ClientSession> Sessions { get; } = [];
 
     /// <summary>Drops its background work and its connections.</summary>
     public void End()
     {
-        _isEnded = true;
         Queue.OnWake = null;
         Queue.End();
-        Client?.Kill();
+        Platform.Kill();
+    }
+
+    /// <summary>Notes on the disk that the process has stopped as planned. False if the disk fails.</summary>
+    public bool TryNoteStopped()
+    {
+        try
+        {
+            _marks.Stopped();
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
     }
 
     /// <summary>Reply delegates get the world, to report that they ran.</summary>
@@ -97,7 +120,7 @@ internal sealed class SimulatedProcess : IServiceProvider
             Client = { Timeout = SimulatedClient.CallTimeout },
             Services = this,
             Shards = _world.Plan.Shards,
-            Platform = new SimulatedPlatform(_node.Clock, _world.Random, work => In(100 + _world.Random.Next(2_000), work)),
+            Platform = Platform,
         };
         SimulatedBuild build = _world.BuildOf(_node);
         options.StateMachines.Add(build).OptionsOf(build.Contract.Name).Durability = _world.Plan.Durability;
@@ -106,16 +129,16 @@ internal sealed class SimulatedProcess : IServiceProvider
 
     private void BeginCall(KeyedRequest request, Action<Frame?, Exception?> end)
     {
-        Client ??= new SimulatedClient(_world, -1, new DeterministicRandom(_world.Random.NextUInt64(), 0), _node);
-        Client.Begin(request with { Arguments = _world.Network.SpoilGroupCall(request.Arguments) }, end);
+        _client ??= new SimulatedClient(_world, -1, new DeterministicRandom(_world.Random.NextUInt64(), 0), _node);
+        _client.Begin(request with { Arguments = _world.Links.SpoilGroupCall(request.Arguments) }, end);
     }
 
     private void EndRound(ApplyShard shard)
     {
-        if (shard.Index == 1 && _world.Time.Now < _node.ShardPausedUntil)
+        if (shard.Index == _world.Rings.Logs[0] % _world.Plan.Shards && _world.Now < _node.ShardPausedUntil)
         {
             _world.Probes.Fired(FaultKind.Pause);
-            In(Math.Min(_node.ShardPausedUntil - _world.Time.Now, 10_000), () => EndRound(shard));
+            Platform.In(Math.Min(_node.ShardPausedUntil - _world.Now, 10_000), () => EndRound(shard));
         }
         else
         {
@@ -123,11 +146,15 @@ internal sealed class SimulatedProcess : IServiceProvider
         }
     }
 
-    private void In(long us, Action work) => _world.Time.In(us, () =>
+    /// <summary>The node's own replica of the directory as a map. No controller runs, because a plan changes members and leaders itself.</summary>
+    private ClusterMap? ReadMap()
     {
-        if (!_isEnded)
+        if (Shard.Groups.Directory?.Core.AppliedRing.States.Find("") is DirectoryMachine { Layout: not null } own
+            && own.Version > (_map?.Version ?? 0))
         {
-            work();
+            _map = ClusterMap.Of(own);
         }
-    });
+
+        return _map;
+    }
 }

@@ -3,11 +3,12 @@ using Dike.Node.Replicated;
 using Dike.Node.Shards;
 using Dike.Paxos;
 using Dike.Storage;
+using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Simulation;
 
-/// <summary>A node's snapshots on a simulated disk: what is saved survives crashes, and saving and reading take virtual time.</summary>
-internal sealed class SimulatedSnapshots(SimulatedWorld world, SimulatedNode node, MemorySnapshotStore store, ulong startId) : ISnapshotRunner
+/// <summary>The production snapshot files of one process. Each request takes virtual time, and is dropped if the process ends first.</summary>
+internal sealed class SimulatedSnapshots(SimulatedWorld world, SimulatedNode node, SnapshotFiles store, VirtualProcess process) : ISnapshotRunner
 {
     /// <inheritdoc/>
     public RestoredState? Load(GroupId group, SnapshotInfo? snapshot, MachineType machine)
@@ -25,30 +26,44 @@ internal sealed class SimulatedSnapshots(SimulatedWorld world, SimulatedNode nod
             node.Crash.ReachSoon(CrashPoint.WithinInstall, 6_000);
         }
 
-        world.Time.In(300 + world.Random.Next(3_000), () => Finish(group, request));
+        process.In(300 + world.Random.Next(3_000), () => Finish(group, request));
     }
 
     private void Finish(GroupId group, SnapshotRequest request)
     {
-        if (!node.IsAlive || node.StartId != startId)
-        {
-            return; // The process died before the rename: nothing is there.
-        }
-
         if (request is SaveSnapshot asked && node.AskedSnapshots.Remove((group.Value, asked.Info.Slot.Value)))
         {
             world.Probes.Fired(FaultKind.Snapshot);
         }
 
-        SnapshotAnswer? answer = request.Run(group, store);
+        SnapshotAnswer? answer = RunOrDie(group, request);
         if (answer is SavedSnapshot { Failure: null, Snapshot: var saved })
         {
-            world.Observer.SnapshotKept(node, group.Value, saved.Slot, store.Read(group, saved.Slot, saved.ContentHash, out _));
+            IReadOnlyList<ReadOnlyMemory<byte>> blocks = node.Store.Disk.Inspect(() => store.Read(group, saved.Slot, saved.ContentHash, out _));
+            world.Observer.SnapshotKept(node, group.Value, saved.Slot, blocks);
         }
 
         if (answer is not null)
         {
             node.Post(new SnapshotAnswered(group, answer));
+        }
+    }
+
+    /// <summary>As in production, a failed read is an answer, and a failed write ends the node. No plan damages a snapshot.</summary>
+    private SnapshotAnswer? RunOrDie(GroupId group, SnapshotRequest request)
+    {
+        try
+        {
+            return request.Run(group, store);
+        }
+        catch (IOException error) when (error is not LogDamagedException)
+        {
+            if (request.Unreadable is null)
+            {
+                node.Die(error.Message);
+            }
+
+            return request.Unreadable;
         }
     }
 }

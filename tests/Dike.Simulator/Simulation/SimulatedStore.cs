@@ -1,5 +1,6 @@
 using Dike.Paxos;
 using Dike.Storage;
+using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Simulation;
 
@@ -9,7 +10,7 @@ namespace Dike.Testing.Simulation;
 /// promises order. What survived by luck is synced before anybody builds on it (<see cref="Harden"/>), and until then another crash may still take it. One thread, virtual time.
 /// With a <paramref name="journal"/> the records are written and read back by the production journal: then this says what must come back, and a crash takes what the journal does not give back.
 /// </summary>
-internal sealed class SimulatedStore(VirtualTime time, DeterministicRandom random, SimulatedJournal? journal = null) : ILogStore
+internal sealed class SimulatedStore(EventLoop time, DeterministicRandom random, SimulatedJournal? journal = null) : ILogStore
 {
     /// <summary>When the journal's thread says that all is synced, if nothing was to be written since, in microseconds.</summary>
     private const long IdleUs = 100_000;
@@ -40,11 +41,8 @@ internal sealed class SimulatedStore(VirtualTime time, DeterministicRandom rando
     /// <summary>How many records, or blocks of the journal, were given up, because nobody needed them any more.</summary>
     public long GivenUp => _journal?.GivenUp ?? _givenUp;
 
-    /// <summary>How many bytes of this process's memory stand for files on the disk.</summary>
-    public long FileBytes => _journal?.FileBytes ?? 0;
-
     /// <summary>The disk on which it is.</summary>
-    public SimulatedDisk Disk { get; } = journal?.Disk ?? new SimulatedDisk(random);
+    public FaultyDisk Disk { get; } = journal?.Disk ?? new FaultyDisk(random);
 
     /// <inheritdoc/>
     public string? Shortage => _journal is not null ? _journal.Shortage : Disk.IsFull ? "No space is left on the simulated disk." : null;
@@ -229,7 +227,7 @@ internal sealed class SimulatedStore(VirtualTime time, DeterministicRandom rando
     }
 
     /// <summary>What is on the disk, while no process uses it.</summary>
-    public StoreCopy Copy() => new([.. _records], _journal?.Copy());
+    public StoreCopy Copy() => new([.. _records], Disk.Files.Clone());
 
     /// <summary>The directory is lost, and a copy of an earlier one is in its place, or none.</summary>
     public void Wipe(StoreCopy? copy = null)
@@ -240,7 +238,8 @@ internal sealed class SimulatedStore(VirtualTime time, DeterministicRandom rando
         _faulty.Read(_records.Select(static entry => entry.Record));
         _syncedCount = _records.Count;
         _damagedBy = null;
-        _journal?.Wipe(copy?.Files);
+        _journal?.Forget();
+        Disk.Wipe(copy?.Files);
     }
 
     /// <inheritdoc/>
@@ -286,7 +285,7 @@ internal sealed class SimulatedStore(VirtualTime time, DeterministicRandom rando
         Invariant.Require(count >= _syncedCount && count <= _records.Count, $"to write {count} of {_records.Count} records after {_syncedCount}");
         if (_journal is null)
         {
-            Disk.Call();
+            Disk.BeforeCall();
         }
         else if (count > _syncedCount)
         {

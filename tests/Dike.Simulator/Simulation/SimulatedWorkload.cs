@@ -134,7 +134,7 @@ internal sealed class SimulatedWorkload
     }
 
     /// <summary>A replica has begun to lead a group. It may hold commands of which it does not know yet whether they are decided, and the one before it may not know that it leads no more.</summary>
-    public void OnLed(int group, SimulatedNode leader)
+    public void OnLed(int log, SimulatedNode leader)
     {
         if (IsInHurry || _world.Keys.IsEmpty)
         {
@@ -143,12 +143,12 @@ internal sealed class SimulatedWorkload
 
         if (_habits.OldCopyShare > 0)
         {
-            _sent.SendLatest(group, leader);
+            _sent.SendLatest(log, leader);
         }
 
-        SimulatedNode before = _leaders.TryGetValue(group, out (SimulatedNode Now, SimulatedNode Before) known) ? known.Now : leader;
-        _leaders[group] = (leader, before);
-        foreach (string key in _world.Keys.Where(key => _world.GroupOf(key) == group))
+        SimulatedNode before = _leaders.TryGetValue(log, out (SimulatedNode Now, SimulatedNode Before) known) ? known.Now : leader;
+        _leaders[log] = (leader, before);
+        foreach (string key in _world.Keys.Where(key => _world.Rings.LogOf(key) == log))
         {
             ReadLater(leader, key, OperationKind.LinearizableQuery, 3_000);
             Write(key);
@@ -159,7 +159,7 @@ internal sealed class SimulatedWorkload
     private void Write(string key)
     {
         SimulatedClient client = _world.Clients[_random.Next(_world.Clients.Count)];
-        if (_canReadDirectly && client.SilentUntil <= _world.Time.Now && client.Open < MostOpenForNewLeaders)
+        if (_canReadDirectly && client.SilentUntil <= _world.Now && client.Open < MostOpenForNewLeaders)
         {
             Extra(client, key, nameof(SimulatedMachine.Add), OperationKind.Command, ReadAfter);
         }
@@ -175,7 +175,7 @@ internal sealed class SimulatedWorkload
 
         foreach (string key in _world.Keys)
         {
-            if (_leaders.TryGetValue(_world.GroupOf(key), out (SimulatedNode Now, SimulatedNode Before) known))
+            if (_leaders.TryGetValue(_world.Rings.LogOf(key), out (SimulatedNode Now, SimulatedNode Before) known))
             {
                 ReadLater(_random.Next(4) == 0 ? known.Before : known.Now, key, OperationKind.LinearizableQuery, 1_000);
             }
@@ -191,7 +191,7 @@ internal sealed class SimulatedWorkload
             return;
         }
 
-        if (client.SilentUntil > _world.Time.Now)
+        if (client.SilentUntil > _world.Now)
         {
             _world.Time.At(client.SilentUntil, () => Next(client, user));
             return;
@@ -261,7 +261,8 @@ internal sealed class SimulatedWorkload
     {
         if (operation is { Kind: OperationKind.Command, End: OperationEnd.Done } && !IsInHurry)
         {
-            SimulatedNode before = _leaders.TryGetValue(_world.GroupOf(operation.Key), out (SimulatedNode Now, SimulatedNode Before) known) ? known.Before : AnyNode();
+            int log = _world.Rings.LogOf(operation.Key);
+            SimulatedNode before = _leaders.TryGetValue(log, out (SimulatedNode Now, SimulatedNode Before) known) ? known.Before : AnyNode();
             ReadLater(before, operation.Key, OperationKind.LinearizableQuery, 1_000);
             ReadLater(before, operation.Key, OperationKind.LinearizableQuery, 400_000);
             ReadLater(AnyNode(), operation.Key, _random.Next(3) == 0 ? OperationKind.BoundedQuery : OperationKind.LinearizableQuery, 400_000);

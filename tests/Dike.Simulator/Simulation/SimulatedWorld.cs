@@ -2,14 +2,14 @@ using System.Collections.Immutable;
 using Dike.Node.Groups;
 using Dike.Node.Identity;
 using Dike.Paxos;
+using Dike.Testing.Virtual;
+using Dike.Transport;
 
 namespace Dike.Testing.Simulation;
 
 /// <summary>Everything of one run: time, network, nodes, clients, and who looks on. Made from a plan; nothing in it depends on anything else.</summary>
 internal sealed class SimulatedWorld
 {
-    public const string Ring = "simulated";
-
     /// <summary>Few, so that clients meet on them.</summary>
     public const int KeysPerGroup = 2;
 
@@ -19,6 +19,14 @@ internal sealed class SimulatedWorld
 
     /// <summary>How long a session lives without a command where the plan lets one end: not so long that a run would be over by then.</summary>
     public static readonly TimeSpan ShortSession = TimeSpan.FromSeconds(5);
+
+    public static readonly TransportLimits Limits = new();
+
+    /// <summary>The longest time that a frame takes without faults.</summary>
+    private static readonly TimeSpan Latency = TimeSpan.FromMicroseconds(300);
+
+    /// <summary>The longest time that a reply delegate waits for its thread.</summary>
+    private static readonly TimeSpan TaskDelay = TimeSpan.FromMilliseconds(2);
 
     private readonly SortedDictionary<(int Version, bool HasProofs), SimulatedBuild> _builds = [];
 
@@ -31,12 +39,13 @@ internal sealed class SimulatedWorld
         Plan = plan;
         foreach ((int Version, bool HasProofs) build in new[] { (1, false), (1, true), (2, false), (2, true) })
         {
-            _builds[build] = new SimulatedBuild(build.Version, build.HasProofs);
+            _builds[build] = new SimulatedBuild(build.Version, build.HasProofs, hasRevision: plan.SharesLog);
         }
 
-        Time = new VirtualTime();
+        Rings = new PlanRings(plan);
+        Time = LoopTime.NewLoop(plan.Seed);
         Trace = new RunTrace(Time, lines);
-        Random = new DeterministicRandom((ulong)plan.Seed, 1);
+        Random = new DeterministicRandom((ulong)plan.Seed, 12);
         Membership = new ClusterMembership(
             new Guid(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11),
             "simulation",
@@ -57,7 +66,8 @@ internal sealed class SimulatedWorld
         Observer = new RunObserver(this);
         Workload = new SimulatedWorkload(this);
         Transactions = new TransactionWorkload(this);
-        Network = new SimulatedNetwork(Time, new DeterministicRandom((ulong)plan.Seed, 2), Trace, Probes, _nodes, plan.Nodes);
+        Links = new PeerLinks(this);
+        Direct = new DirectCaller(this);
         for (int index = 0; index < plan.Nodes; index++)
         {
             _nodes.Add(new SimulatedNode(this, index, new DeterministicRandom((ulong)plan.Seed, 100 + (ulong)index)));
@@ -71,7 +81,12 @@ internal sealed class SimulatedWorld
 
     public FaultPlan Plan { get; }
 
-    public VirtualTime Time { get; }
+    public PlanRings Rings { get; }
+
+    public EventLoop Time { get; }
+
+    /// <summary>Virtual microseconds since the start of the run.</summary>
+    public long Now => Time.Microseconds;
 
     public RunTrace Trace { get; }
 
@@ -85,7 +100,11 @@ internal sealed class SimulatedWorld
 
     public TransactionWorkload Transactions { get; }
 
-    public SimulatedNetwork Network { get; }
+    public VirtualNetwork Network { get; } = new();
+
+    public PeerLinks Links { get; }
+
+    public DirectCaller Direct { get; }
 
     public ClusterMembership Membership { get; }
 
@@ -108,7 +127,11 @@ internal sealed class SimulatedWorld
     public ImmutableArray<string> Keys { get; private set; } = [];
 
     /// <summary>The group of a key.</summary>
-    public int GroupOf(string key) => KeyRing.PartitionOf(key, Plan.Groups) + 1;
+    public int GroupOf(string key) => Rings.GroupOf(key);
+
+    /// <summary>A process of a node, or without a clock of a client.</summary>
+    public VirtualProcess NewProcess(string host, HostClock? clock = null) =>
+        new(host, Time, Network, clock) { Latency = Latency, TaskDelay = TaskDelay };
 
     /// <summary>
     /// Chunks are small in some runs, so that logs are longer than one and a candidate must pull what it lacks piece by piece. Leases are off in some, so that every read is confirmed by a
@@ -138,7 +161,7 @@ internal sealed class SimulatedWorld
     public void DrawKeys()
     {
         var keys = new List<string>();
-        var counts = new int[Plan.Groups + 1];
+        var counts = new int[Rings.Groups[^1] + 1];
         for (int number = 0; keys.Count < KeysPerGroup * Plan.Groups; number++)
         {
             string key = FormattableString.Invariant($"k{number}");
@@ -166,12 +189,6 @@ internal sealed class SimulatedWorld
 
     public void NodeEnded(SimulatedNode node, string reason)
     {
-        IEnumerable<SimulatedClient> ofNodes = _nodes.Select(other => other.Process?.Client).OfType<SimulatedClient>();
-        foreach (SimulatedClient client in _clients.Concat(Transactions.Clients).Concat(ofNodes))
-        {
-            client.NodeGone(node.Index);
-        }
-
         if (_waiting.Remove(node.Index, out Action<string>? then))
         {
             then(reason);

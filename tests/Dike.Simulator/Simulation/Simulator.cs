@@ -56,8 +56,8 @@ internal sealed class Simulator
             failure,
             failure is null ? WhyInvalid() : null,
             _world.Trace.Hash,
-            _world.Time.Now / 1_000,
-            _world.Time.Handled,
+            _world.Now / 1_000,
+            _world.Time.Steps,
             _world.Workload.Acknowledged,
             _world.Observer.LeaderChanges,
             _recovery.TimesMs,
@@ -69,7 +69,7 @@ internal sealed class Simulator
 
     private string? Suffer()
     {
-        long start = _world.Time.Now;
+        long start = _world.Now;
         _faults.Schedule(start);
         _world.Observer.FaultsBegin();
         _recovery.FaultsBegin();
@@ -83,13 +83,13 @@ internal sealed class Simulator
         if (_world.Failure is null && !_faults.HaveAllFired)
         {
             _faults.BeginLastChance();
-            _world.Time.Run(_world.Time.Now + FaultDriver.LastChanceUs, () => _world.Failure is not null || _faults.HaveAllFired);
+            _world.Time.Run(_world.Now + FaultDriver.LastChanceUs, () => _world.Failure is not null || _faults.HaveAllFired);
         }
 
         if (_world.Failure is null && !_world.Plan.Faults.IsEmpty)
         {
             _world.Trace.Say(-1, "all kinds of faults begin once more");
-            _world.Time.Run(_world.Time.Now + _faults.BeginLastBlow(), () => _world.Failure is not null);
+            _world.Time.Run(_world.Now + _faults.BeginLastBlow(), () => _world.Failure is not null);
         }
 
         return _world.Failure;
@@ -100,7 +100,8 @@ internal sealed class Simulator
         _world.Trace.Say(-1, "the faults are over");
         _faults.HealAll();
         _healing.Begin();
-        bool isOver = _world.Time.Run(_world.Time.Now + LongestSettlingUs, () => _world.Failure is not null || (_healing.IsOver && _world.Workload.IsDone && HaveSettled()));
+        bool isOver = _world.Time.Run(
+            _world.Now + LongestSettlingUs, () => _world.Failure is not null || (_healing.IsOver && _world.Workload.IsDone && HaveSettled()));
         return isOver ? _world.Failure ?? _world.Transactions.Check() ?? Compare() : Stuck();
     }
 
@@ -108,7 +109,7 @@ internal sealed class Simulator
     {
         int waiting = _world.Plan.Groups;
         string? difference = null;
-        for (int group = 1; group <= _world.Plan.Groups; group++)
+        foreach (int group in _world.Rings.Groups)
         {
             Compare(group, MostComparisons, failure =>
             {
@@ -117,12 +118,12 @@ internal sealed class Simulator
             });
         }
 
-        bool isOver = _world.Time.Run(_world.Time.Now + 30_000_000, () => _world.Failure is not null || waiting == 0);
+        bool isOver = _world.Time.Run(_world.Now + 30_000_000, () => _world.Failure is not null || waiting == 0);
         return _world.Failure ?? difference ?? (isOver ? null : "The replicas of a group could not be compared within 30 s.");
     }
 
     private void Compare(int group, int left, Action<string?> end) => _world.Clients[0].Begin(
-        new CompareRequest(SimulatedWorld.Ring, group - 1) { Timeout = TimeSpan.FromSeconds(5) },
+        new CompareRequest(_world.Rings.RingOf(group), _world.Rings.PartitionOf(group)) { Timeout = TimeSpan.FromSeconds(5) },
         (reply, error) =>
         {
             if (left > 0 && reply is ReplicasCompared { Status: CallStatus.Done } partial && partial.Checks.Any(check => check.StateHash is null))
@@ -200,7 +201,7 @@ internal sealed class Simulator
             }
         }
 
-        for (int group = 1; group <= _world.Plan.Groups; group++)
+        foreach (int group in _world.Rings.Groups)
         {
             if (_world.Observer.LeaderOf(group) is not (>= 0 and int leader)
                 || _world.Nodes[leader].Shard.Groups.Find(group) is not { Core: { IsLeader: true } core } || !core.Log.HasSettled

@@ -28,8 +28,6 @@ internal sealed class TransactionWorkload(SimulatedWorld world)
     private int _open;
     private long _lastNumber;
 
-    public IReadOnlyList<SimulatedClient> Clients { get; private set; } = [];
-
     public IReadOnlyList<LedgerCall> Calls => _calls;
 
     /// <summary>How many transactions across two or more groups were acknowledged.</summary>
@@ -48,15 +46,16 @@ internal sealed class TransactionWorkload(SimulatedWorld world)
             return;
         }
 
-        _keys = [.. Enumerable.Range(1, plan.Groups).SelectMany(KeysOf)];
-        Clients = [.. Enumerable.Range(plan.Clients, ClientCount).Select(index => new SimulatedClient(world, index, _random))];
+        _keys = [.. world.Rings.Groups.SelectMany(KeysOf)];
+        SimulatedClient[] clients =
+            [.. Enumerable.Range(plan.Clients, ClientCount).Select(index => new SimulatedClient(world, index, _random))];
         for (int left = plan.Transactions; left > 0; left -= ClientCount)
         {
             // A transaction is short: one at a random time would seldom be under way when a fault begins.
             long atUs = !plan.Faults.IsEmpty && _random.Next(3) > 0
                 ? (plan.Faults[_random.Next(plan.Faults.Length)].AtMs * 1_000) - SpreadUs
                 : (long)(_random.NextDouble() * plan.FaultsUntilMs * 1_000);
-            foreach (SimulatedClient client in Clients.Take(left))
+            foreach (SimulatedClient client in clients.Take(left))
             {
                 Soon(atUs, () => Transact(client));
             }
@@ -92,7 +91,7 @@ internal sealed class TransactionWorkload(SimulatedWorld world)
         ImmutableArray<TransactionPart> parts =
         [
             .. keys.GroupBy(world.GroupOf).OrderBy(part => part.Key).Select(part => new TransactionPart(
-                new GroupAddress(SimulatedWorld.Ring, append.MachineName, part.First()),
+                new GroupAddress(world.Rings.RingOf(part.Key), append.MachineName, part.First()),
                 [.. part.Select(key => Step(key, key == rejecting ? Append(-number) : append))])),
         ];
         TapedCall begin = append with { Method = TransactionPart.Command, Arguments = new BeginTransaction(parts).Encode().ToArray() };
@@ -116,8 +115,9 @@ internal sealed class TransactionWorkload(SimulatedWorld world)
 
     private void Send(SimulatedClient client, long number, ImmutableArray<string> keys, TapedCall tape, Action? then = null)
     {
-        long calledAt = world.Time.Now;
-        var request = new KeyedRequest(SimulatedWorld.Ring, tape.MachineName, tape.Method, Consistency.Linearizable, keys[0], tape.Arguments, null)
+        long calledAt = world.Now;
+        var request = new KeyedRequest(
+            world.Rings.RingOf(keys[0]), tape.MachineName, tape.Method, Consistency.Linearizable, keys[0], tape.Arguments, null)
         {
             Timeout = SimulatedClient.CallTimeout,
         };
@@ -127,7 +127,7 @@ internal sealed class TransactionWorkload(SimulatedWorld world)
         {
             _open--;
             var result = reply as CallResult;
-            var call = new LedgerCall(number, keys, calledAt, world.Time.Now, SimulatedClient.EndOf(result, error));
+            var call = new LedgerCall(number, keys, calledAt, world.Now, SimulatedClient.EndOf(result, error));
             world.Trace.Say(-1, $"ledger call {number}: {call.End}");
             if (!tape.Method.IsQuery)
             {

@@ -27,6 +27,7 @@ internal sealed class PlanReader(string line)
         {
             Durability = ReadDurability(),
             Transactions = _fields.ContainsKey(PlanText.TransactionsField) ? Number<int>(PlanText.TransactionsField) : 0,
+            SharesLog = ReadSharesLog(),
         };
     }
 
@@ -57,7 +58,8 @@ internal sealed class PlanReader(string line)
     {
         int equals = text.IndexOf('=', StringComparison.Ordinal);
         string name = equals < 0 ? text : text[..equals];
-        if (equals < 0 || !(PlanText.Fields.Contains(name) || name is PlanText.FaultsField or PlanText.DurabilityField or PlanText.TransactionsField))
+        bool isOptional = name is PlanText.DurabilityField or PlanText.TransactionsField or PlanText.LogField;
+        if (equals < 0 || !(PlanText.Fields.Contains(name) || name is PlanText.FaultsField || isOptional))
         {
             throw Refuse(start, text, $"a field: {string.Join(", ", PlanText.Fields)} or {PlanText.FaultsField}, each as name=value");
         }
@@ -87,6 +89,13 @@ internal sealed class PlanReader(string line)
         Durability[] named = [.. Enum.GetValues<Durability>().Where(durability => PlanText.NameOf(durability) == text)];
         return named.Length == 1 ? named[0] : throw Refuse(_columns[PlanText.DurabilityField], text, string.Join(", ", Enum.GetValues<Durability>().Select(PlanText.NameOf)));
     }
+
+    private bool ReadSharesLog() => _fields.GetValueOrDefault(PlanText.LogField) switch
+    {
+        null => false,
+        PlanText.SharedLog => true,
+        var text => throw Refuse(_columns[PlanText.LogField], text, $"'{PlanText.SharedLog}', or no such field"),
+    };
 
     private ImmutableArray<PlannedFault> ReadFaults()
     {

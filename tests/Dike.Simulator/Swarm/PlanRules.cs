@@ -1,6 +1,8 @@
+using Dike.Node;
 using Dike.Node.Groups.Messages;
 using Dike.Paxos;
 using Dike.Testing.Simulation;
+
 using static System.FormattableString;
 
 namespace Dike.Testing.Swarm;
@@ -56,6 +58,7 @@ internal static class PlanRules
         _ when plan.Transactions is < 0 or > MaxTransactions => Invariant($"transactions={plan.Transactions}: expected 0 to {MaxTransactions}."),
         _ when plan.SnapshotEverySlots is < 1 or > MaxCommands => Invariant($"snapshot={plan.SnapshotEverySlots}: expected 1 to {MaxCommands} slots."),
         _ when plan.FaultsUntilMs is < 1 or > MaxUntilMs => Invariant($"until={plan.FaultsUntilMs}: expected 1 to {MaxUntilMs} milliseconds."),
+        { SharesLog: true, Durability: not Durability.Synced } => "log=shared: only synced rings share a log, so leave durability out.",
         _ => null,
     };
 

@@ -9,7 +9,7 @@ namespace Dike.Testing.Swarm;
 /// </summary>
 /// <param name="Nodes">Nodes of the cluster.</param>
 /// <param name="Replicas">Replicas per group.</param>
-/// <param name="Groups">Partitions of the ring.</param>
+/// <param name="Groups">Partitions of the ring, or the rings of a shared log.</param>
 /// <param name="Clients">Clients.</param>
 /// <param name="Commands">Calls in all.</param>
 /// <param name="SnapshotEverySlots">Slots between snapshots.</param>
@@ -41,12 +41,12 @@ internal sealed record PlanShape(
     private const double ShareThatShrinks = 0.5;
 
     /// <summary>Draws the sizes.</summary>
-    public static PlanShape Draw(PlanLimits limits, DeterministicRandom random)
+    public static PlanShape Draw(PlanLimits limits, bool sharesLog, DeterministicRandom random)
     {
         int drawnNodes = random.Next(3) switch { 0 => OtherSizes[random.Next(OtherSizes.Length)], 1 => 3, _ => 5 };
         int nodes = limits.Nodes ?? (limits.Profile is PlanProfile.PartialPartitions or PlanProfile.Members ? Math.Max(3, drawnNodes) : drawnNodes);
         int replicas = DrawReplicas(nodes, limits.Profile, random.NextDouble());
-        int groups = 1 + random.Next(nodes > 5 ? 2 : 4);
+        int groups = Math.Max(sharesLog ? 2 : 1, 1 + random.Next(nodes > 5 ? 2 : 4));
         bool isIdle = limits.Profile == PlanProfile.Idle;
         int clients = isIdle ? 1 + random.Next(2) : 2 + random.Next(7);
         int commands = isIdle ? 210 + random.Next(21) : 210 + random.Next(91);

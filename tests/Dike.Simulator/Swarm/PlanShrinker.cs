@@ -6,8 +6,9 @@ namespace Dike.Testing.Swarm;
 
 /// <summary>
 /// Finds a smaller plan that fails in the same way (<see cref="FailureKind"/>): first fewer faults, by halves and then one by one (Zeller and Hildebrandt,
-/// "Simplifying and Isolating Failure-Inducing Input", 2002), then smaller sizes, then shorter and milder faults, all over again until nothing helps. The best plan
-/// always is one that was run and failed; no plan is run twice; the number of runs is bounded. One instance shrinks one failure.
+/// "Simplifying and Isolating Failure-Inducing Input", 2002), then own logs and smaller sizes, then shorter and milder faults,
+/// all over again until nothing helps. The best plan always is one that was run and failed; no plan is run twice;
+/// the number of runs is bounded. One instance shrinks one failure.
 /// </summary>
 internal sealed class PlanShrinker
 {
@@ -81,6 +82,7 @@ internal sealed class PlanShrinker
 
     private void ReduceSizes()
     {
+        _ = Fails(Best with { SharesLog = false });
         foreach (FaultPlan smaller in PlanReductions.SmallerClusters(Best))
         {
             if (Fails(smaller))

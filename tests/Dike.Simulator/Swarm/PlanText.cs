@@ -8,7 +8,7 @@ namespace Dike.Testing.Swarm;
 /// <summary>
 /// A plan as one line, to be printed for a failing seed and typed to run it again:
 /// <c>seed=7 nodes=3 replicas=3 groups=1 clients=2 commands=200 snapshot=16 until=30000 faults=loss@2000+28000:r0.1;crash@5200+300:n2,v1</c>.
-/// Before the faults may stand <c>durability=buffered</c> or <c>memory</c>, and <c>transactions=N</c>.
+/// Before the faults may stand <c>durability=buffered</c> or <c>memory</c>, <c>transactions=N</c> and <c>log=shared</c>.
 /// A fault is <c>kind@begin[+length][:n NODE,o OTHER,r RATE,v VARIANT]</c> without the blanks, times in milliseconds; what has its default is left out.
 /// What is read back equals what was written.
 /// </summary>
@@ -22,6 +22,10 @@ internal static class PlanText
     public const string DurabilityField = "durability";
 
     public const string TransactionsField = "transactions";
+
+    public const string LogField = "log";
+
+    public const string SharedLog = "shared";
 
     public const string NoFaults = "none";
 
@@ -43,6 +47,11 @@ internal static class PlanText
         if (plan.Transactions != 0)
         {
             line.Append(CultureInfo.InvariantCulture, $"{TransactionsField}={plan.Transactions} ");
+        }
+
+        if (plan.SharesLog)
+        {
+            line.Append($"{LogField}={SharedLog} ");
         }
 
         line.Append(FaultsField).Append('=');

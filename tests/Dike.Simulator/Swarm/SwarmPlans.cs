@@ -18,15 +18,19 @@ internal static class SwarmPlans
 
     private const ulong TransactionStream = 1_004;
 
-    /// <summary>Of so many plans one has buffered entries, and one has them in memory.</summary>
+    /// <summary>Of so many plans without a shared log, two have buffered entries, and two have them in memory.</summary>
     private const int PlansPerDurability = 16;
+
+    /// <summary>Seeds with this bit share a log. The two bits below it choose the apply shards.</summary>
+    private const long SharedLogBit = 4;
 
     /// <summary>The plan of a seed.</summary>
     /// <param name="seed">Any number.</param>
     /// <param name="limits">What all plans of the run have in common.</param>
     public static FaultPlan Draw(long seed, PlanLimits limits)
     {
-        PlanShape shape = PlanShape.Draw(limits, new DeterministicRandom((ulong)seed, ShapeStream));
+        bool sharesLog = (seed & SharedLogBit) != 0;
+        PlanShape shape = PlanShape.Draw(limits, sharesLog, new DeterministicRandom((ulong)seed, ShapeStream));
         ImmutableSortedSet<FaultKind> kinds = FaultMix.Draw(shape, limits, new DeterministicRandom((ulong)seed, MixStream));
         List<PlannedFault> faults = [];
 
@@ -46,10 +50,15 @@ internal static class SwarmPlans
             plan = plan with { Transactions = random.Next(20, 61) };
         }
 
+        if (sharesLog)
+        {
+            return plan with { SharesLog = true };
+        }
+
         return new DeterministicRandom((ulong)seed, DurabilityStream).Next(PlansPerDurability) switch
         {
-            1 when !shape.Damageable.IsEmpty => WithoutSyncs(plan, Durability.Buffered, shape.Damageable),
-            2 when !shape.Damageable.IsEmpty => WithoutSyncs(plan, Durability.Memory, shape.Damageable),
+            1 or 3 when !shape.Damageable.IsEmpty => WithoutSyncs(plan, Durability.Buffered, shape.Damageable),
+            2 or 4 when !shape.Damageable.IsEmpty => WithoutSyncs(plan, Durability.Memory, shape.Damageable),
             _ => plan,
         };
     }

@@ -16,7 +16,7 @@ public sealed class DeferredReplyTests
         RunResult result = Simulator.RunSpoiled(new FaultPlan(51, 3, 3, 1, 4, 240, 16, 20_000, [.. transfers]), spoiled =>
         {
             world = spoiled;
-            spoiled.EpochBegan += _ => epochs.Add(spoiled.Time.Now);
+            spoiled.EpochBegan += _ => epochs.Add(spoiled.Now);
         });
 
         Assert.Null(result.Failure);

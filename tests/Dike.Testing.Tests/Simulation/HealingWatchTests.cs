@@ -28,7 +28,7 @@ public sealed class HealingWatchTests
     {
         foreach (SimulatedNode node in _world.Nodes)
         {
-            node.Pause(_world.Time.Now + 3_000_000, FaultKind.Pause);
+            node.Pause(_world.Now + 3_000_000, FaultKind.Pause);
         }
 
         _watch.Begin();
@@ -39,7 +39,7 @@ public sealed class HealingWatchTests
     [Fact]
     public void Begin_MostNodesAreDown_CountsFromWhenAQuorumRuns()
     {
-        long before = _world.Time.Now;
+        long before = _world.Now;
         foreach (SimulatedNode node in _world.Nodes.Take(2))
         {
             _world.WhenEnded(node.Index, _ => _world.Time.In(5_000_000, () => _world.Revive(node)));
@@ -57,14 +57,14 @@ public sealed class HealingWatchTests
     {
         foreach (int to in new[] { 1, 2 })
         {
-            _world.Network[0, to].BlockedBy.Add(FaultKind.FullPartition);
-            _world.Network[to, 0].BlockedBy.Add(FaultKind.FullPartition);
-            _world.Network[1, 2].BlockedBy.Add(FaultKind.FullPartition);
+            _world.Links[0, to].BlockedBy.Add(FaultKind.FullPartition);
+            _world.Links[to, 0].BlockedBy.Add(FaultKind.FullPartition);
+            _world.Links[1, 2].BlockedBy.Add(FaultKind.FullPartition);
         }
 
         _watch.Begin();
 
-        Assert.False(_world.Time.Run(_world.Time.Now + 4_000_000, () => _watch.IsOver));
+        Assert.False(_world.Time.Run(_world.Now + 4_000_000, () => _watch.IsOver));
     }
 
     /// <summary>A group has four election timeouts, 2 s.</summary>
@@ -81,7 +81,7 @@ public sealed class HealingWatchTests
 
     private long Recovery()
     {
-        Assert.True(_world.Time.Run(_world.Time.Now + 20_000_000, () => _watch.IsOver));
+        Assert.True(_world.Time.Run(_world.Now + 20_000_000, () => _watch.IsOver));
         return Assert.Single(_watch.TimesMs);
     }
 }

@@ -20,7 +20,8 @@ public sealed class KnownPeersTests
 
         LoseDirectory();
 
-        Assert.True(_world.Time.Run(_world.Time.Now + 10_000_000, () => Lost.IsAlive && _world.Nodes.All(node => node.Peers.Roster.State.Named[1] == Lost.Incarnation)));
+        Assert.True(_world.Time.Run(
+            _world.Now + 10_000_000, () => Lost.IsAlive && _world.Nodes.All(node => node.Peers.Roster.State.Named[1] == Lost.Incarnation)));
         Assert.NotEqual(before, Lost.Incarnation);
         Assert.All(Others, node => Assert.Contains(before, node.Peers.Roster.State.Superseded));
     }
@@ -30,14 +31,14 @@ public sealed class KnownPeersTests
     {
         foreach (int other in new[] { 0, 2 })
         {
-            _world.Network[1, other].BlockedBy.Add(FaultKind.FullPartition);
+            _world.Links[1, other].BlockedBy.Add(FaultKind.FullPartition);
         }
 
         LoseDirectory();
 
-        Assert.False(_world.Time.Run(_world.Time.Now + 5_000_000, () => Lost.IsAlive));
-        _world.Network[1, 2].Heal();
-        Assert.True(_world.Time.Run(_world.Time.Now + 1_000_000, () => Lost.IsAlive));
+        Assert.False(_world.Time.Run(_world.Now + 5_000_000, () => Lost.IsAlive));
+        _world.Links[1, 2].Heal();
+        Assert.True(_world.Time.Run(_world.Now + 1_000_000, () => Lost.IsAlive));
     }
 
     /// <summary>Otherwise a node whose disk had no space would count somebody whom its next start does not know.</summary>
@@ -63,7 +64,7 @@ public sealed class KnownPeersTests
     {
         DirectoryCopy? copy = null;
         StartAgain(() => copy = Lost.Copy());
-        Assert.True(_world.Time.Run(_world.Time.Now + 1_000_000, () => Others.All(node => node.Peers.CanRefute(copy!))));
+        Assert.True(_world.Time.Run(_world.Now + 1_000_000, () => Others.All(node => node.Peers.CanRefute(copy!))));
 
         StartAgain(() => Lost.Restore(copy!));
 
@@ -89,7 +90,7 @@ public sealed class KnownPeersTests
     private void StartAgain(Action meanwhile)
     {
         BeginAgain(meanwhile);
-        Assert.True(_world.Time.Run(_world.Time.Now + 100_000, () => Lost.IsAlive));
+        Assert.True(_world.Time.Run(_world.Now + 100_000, () => Lost.IsAlive));
     }
 
     private void BeginAgain(Action meanwhile)

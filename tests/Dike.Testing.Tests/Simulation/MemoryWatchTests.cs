@@ -19,7 +19,7 @@ public sealed class MemoryWatchTests
         {
             // The leader writes its snapshots last, and sets states aside while it waits for the follower's.
             seen = world;
-            Repeat(world, () => world.Nodes[(world.Observer.LeaderOf(1) + 1) % 3].Pause(world.Time.Now + 400_000, FaultKind.Pause));
+            Repeat(world, () => world.Nodes[(world.Observer.LeaderOf(1) + 1) % 3].Pause(world.Now + 400_000, FaultKind.Pause));
 
             // Memory is sampled, so commands must wait for a quorum for longer than the time between two samples.
             world.Time.At(MiddleUs + 1, () => world.Nodes[(world.Observer.LeaderOf(1) + 2) % 3].Pause(MiddleUs + 900_000, FaultKind.Pause));
@@ -66,7 +66,8 @@ public sealed class MemoryWatchTests
     [Fact]
     public void RunSpoiled_ConnectionDoesNotGetBackWhatACommandHeld_Fails()
     {
-        RunResult result = Simulator.RunSpoiled(Plan, world => world.Time.At(MiddleUs, () => world.Clients[0].Sessions.First().Budget.Commands.Take(1)));
+        RunResult result = Simulator.RunSpoiled(Plan, world => world.Time.At(
+            MiddleUs, () => world.Nodes[world.Observer.LeaderOf(1)].Process!.Sessions[0].Budget.Commands.Take(1)));
 
         Assert.Contains("'bytes that budgets have miscounted' of node ", result.Failure, StringComparison.Ordinal);
     }
@@ -95,7 +96,9 @@ public sealed class MemoryWatchTests
     {
         for (int command = 1; command <= commands; command++)
         {
-            world.Clients[0].Call(10_000 + command, world.Keys[0], nameof(SimulatedMachine.AddPadded), OperationKind.Command, world.Time.Now + command, bytes, static _ => { });
+            world.Clients[0].Call(
+                10_000 + command, world.Keys[0], nameof(SimulatedMachine.AddPadded), OperationKind.Command, world.Now + command, bytes,
+                static _ => { });
         }
     }
 }

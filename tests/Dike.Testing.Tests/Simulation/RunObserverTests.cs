@@ -161,7 +161,7 @@ public sealed class RunObserverTests
             for (int call = 0; call < 100; call++)
             {
                 world.Clients[0].Begin(
-                    new Client.CompareRequest(SimulatedWorld.Ring, 0) { Timeout = TimeSpan.FromSeconds(5) }, static (_, _) => { });
+                    new Client.CompareRequest(PlanRings.Partitioned, 0) { Timeout = TimeSpan.FromSeconds(5) }, static (_, _) => { });
             }
         }));
 
@@ -202,8 +202,8 @@ public sealed class RunObserverTests
     {
         for (int other = 0; other < world.Nodes.Count; other++)
         {
-            world.Network[node, other].BlockedBy.Add(FaultKind.FullPartition);
-            world.Network[other, node].BlockedBy.Add(FaultKind.FullPartition);
+            world.Links[node, other].BlockedBy.Add(FaultKind.FullPartition);
+            world.Links[other, node].BlockedBy.Add(FaultKind.FullPartition);
         }
     }
 
@@ -213,7 +213,7 @@ public sealed class RunObserverTests
         {
             for (int to = 0; to < world.Nodes.Count; to++)
             {
-                world.Network[from, to].Heal();
+                world.Links[from, to].Heal();
             }
         }
     }

@@ -17,7 +17,8 @@ public sealed class SimulatedClientTests
         _world.Revive(_world.Nodes[0]);
         bool isCreated = false;
         _world.Time.In(SecondUs, () => _world.Clients[0].Begin(
-            new CreateRingRequest(SimulatedWorld.Ring, "simulated", 1, 1) { Timeout = TimeSpan.FromSeconds(5) }, (reply, _) => isCreated = reply is RingCreated));
+            new CreateRingRequest(PlanRings.Partitioned, "simulated", 1, 1) { Timeout = TimeSpan.FromSeconds(5) },
+            (reply, _) => isCreated = reply is RingCreated));
         Assert.True(_world.Time.Run(10 * SecondUs, () => isCreated));
     }
 
@@ -35,7 +36,7 @@ public sealed class SimulatedClientTests
             _world.Clients[0].Call(user, key, nameof(SimulatedMachine.Add), OperationKind.Command, 10 + user, 0, ended.Add);
         }
 
-        Assert.True(_world.Time.Run(_world.Time.Now + (5 * SecondUs), () => ended.Count == 3), $"{ended.Count} calls ended");
+        Assert.True(_world.Time.Run(_world.Now + (5 * SecondUs), () => ended.Count == 3), $"{ended.Count} calls ended");
 
         Assert.All(ended, operation => Assert.Equal(OperationEnd.Done, operation.End));
         Assert.Equal(3, ended.Select(operation => operation.CommandId).Distinct().Count());

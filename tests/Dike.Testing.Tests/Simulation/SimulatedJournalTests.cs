@@ -1,13 +1,14 @@
 using Dike.Storage;
 using Dike.Testing.Compliance;
 using Dike.Testing.Simulation;
+using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Tests.Simulation;
 
 /// <summary>The simulated disk with the production journal behind it: what it reads back is held against what was written, whatever a crash did.</summary>
 public sealed class SimulatedJournalTests : IAsyncDisposable
 {
-    private readonly VirtualTime _time = new();
+    private readonly EventLoop _time = LoopTime.NewLoop();
     private readonly DeterministicRandom _random = new(3, 1);
     private readonly SimulatedStore _store;
     private readonly List<FaultKind> _hits = [];
@@ -134,7 +135,7 @@ public sealed class SimulatedJournalTests : IAsyncDisposable
         Assert.Contains(FaultKind.FullDisk, _hits);
 
         _store.Disk.IsFull = false;
-        _time.Run(_time.Now + 1_100_000, static () => false);
+        _time.Run(_time.Microseconds + 1_100_000, static () => false);
 
         Assert.Null(_store.Shortage);
     }
@@ -272,7 +273,7 @@ public sealed class SimulatedJournalTests : IAsyncDisposable
         }
     }
 
-    private void Pass() => _time.Run(_time.Now + 10_000, static () => false);
+    private void Pass() => _time.Run(_time.Microseconds + 10_000, static () => false);
 
     /// <summary>The next process. Returns how many records it found.</summary>
     private int Restart()

@@ -1,13 +1,14 @@
 using Dike.Paxos;
 using Dike.Storage;
 using Dike.Testing.Simulation;
+using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Tests.Simulation;
 
 /// <summary>The simulated disk: what it keeps, what it forgets, and that it says so.</summary>
 public sealed class SimulatedStoreTests : IAsyncDisposable
 {
-    private readonly VirtualTime _time = new();
+    private readonly EventLoop _time = LoopTime.NewLoop();
     private readonly SimulatedStore _store;
     private readonly List<long> _synced = [];
     private readonly List<Exception> _failures = [];
@@ -160,10 +161,10 @@ public sealed class SimulatedStoreTests : IAsyncDisposable
         _store.Disk.IsFull = true;
 
         Assert.NotNull(_store.Shortage);
-        Append(SimulatedDisk.Reserve);
+        Append(FaultyDisk.Reserve);
 
         Assert.Throws<IOException>(() => Append(1));
-        Assert.Equal(SimulatedDisk.Reserve, _store.Count);
+        Assert.Equal(FaultyDisk.Reserve, _store.Count);
     }
 
     [Fact]
@@ -216,7 +217,7 @@ public sealed class SimulatedStoreTests : IAsyncDisposable
     /// <summary>A store with some appends of so many records each, none of them synced.</summary>
     private static SimulatedStore Unsynced(ulong seed, params int[] appends)
     {
-        var store = new SimulatedStore(new VirtualTime(), new DeterministicRandom(seed, 1));
+        var store = new SimulatedStore(LoopTime.NewLoop(), new DeterministicRandom(seed, 1));
         long number = 0;
         foreach (int records in appends)
         {
@@ -228,7 +229,7 @@ public sealed class SimulatedStoreTests : IAsyncDisposable
 
     private static LogRecord Record(long number) => new(GroupId.Directory, new PromiseWrite(number, ConfigurationId.First, new Ballot(number, 1, new ReplicaId(1))));
 
-    private void Pass() => _time.Run(_time.Now + 1_000_000, () => false);
+    private void Pass() => _time.Run(_time.Microseconds + 1_000_000, () => false);
 
     private List<long> Recovered() => Recovered(_store);
 

@@ -34,7 +34,7 @@ public sealed class TransactionWorkloadTests
     [InlineData(false, "is not atomic")]
     public void Run_ParticipantsAreAlwaysToldTheSameDecision_Fails(bool isCommitted, string finding)
     {
-        RunResult result = Simulator.RunSpoiled(Plan with { Faults = [] }, world => world.Network.SpoilGroupCall = message =>
+        RunResult result = Simulator.RunSpoiled(Plan with { Faults = [] }, world => world.Links.SpoilGroupCall = message =>
             SystemCommands.Decode(message.Span) is FinishPart finish ? (finish with { IsCommitted = isCommitted }).Encode() : message);
 
         Assert.Contains(finding, result.Failure, StringComparison.Ordinal);

@@ -55,6 +55,11 @@ public sealed class PlanRulesTests
     [InlineData("pause@1:n1,v1", "this kind has no variants")]
     public void Refuse_SenselessFault_SaysWhatIsRight(string faults, string expected) => Refused($"{Shape} faults={faults}", expected);
 
+    [Theory]
+    [InlineData("durability=buffered log=shared", "only synced rings share a log")]
+    [InlineData("log=own", "'own': expected 'shared', or no such field")]
+    public void Refuse_SenselessLog_SaysWhatIsRight(string fields, string expected) => Refused($"{Shape} {fields} faults=none", expected);
+
     [Fact]
     public void Refuse_UnknownKind_SaysSo() =>
         Assert.Equal("fault 1, '99@1': there is no such kind of fault.", PlanRules.Refuse(FakeRuns.Plan(1, new PlannedFault((FaultKind)99, 1, 0))));

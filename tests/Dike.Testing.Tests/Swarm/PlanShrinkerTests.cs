@@ -58,6 +58,16 @@ public sealed class PlanShrinkerTests
             "seed=1 nodes=3 replicas=3 groups=2 clients=3 commands=123 snapshot=16 until=1 faults=none", PlanText.Write(shrunk.Result.Plan));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Shrink_SharedLog_StaysOnlyIfItMatters(bool matters)
+    {
+        ShrinkResult shrunk = Shrink(FakeRuns.Plan(1) with { SharesLog = true }, plan => plan.SharesLog || !matters ? "lost" : null);
+
+        Assert.Equal(matters, shrunk.Result.Plan.SharesLog);
+    }
+
     [Fact]
     public void Shrink_LengthAndRateMatter_FindsTheMildestThatFails()
     {

@@ -28,7 +28,7 @@ public sealed class SwarmPlansTests
         string line = PlanText.Write(SwarmPlans.Draw(196, PlanLimits.None));
 
         Assert.Equal(
-            "seed=196 nodes=4 replicas=3 groups=3 clients=8 commands=214 snapshot=9 until=20200 transactions=47 " +
+            "seed=196 nodes=4 replicas=3 groups=3 clients=8 commands=214 snapshot=9 until=20200 transactions=47 log=shared " +
             "faults=leadership-transfer@2247;leader-isolation@3066+1702:r1,v1;message-loss@4009+3773:v6;leadership-transfer@4582;leadership-transfer@5236:n1;mixed-versions@6733+8670:v1;clock-drift-beyond-bound@6965+10616:n3,r1.907;" +
             "message-loss@7131+1662:v12;leadership-transfer@7375:n0;leadership-transfer@7390;message-loss@7615+825:v66;misdirected-write@8875:n0;message-loss@9889+914:n1,o3,v2;clogged-link@10730+671:n3,o0;" +
             "message-loss@10780+7998:n3,o2,v6;lost-writes@10808:n0;crash@10808+1880:n0,v1;leadership-transfer@11096;message-loss@11429+1267:v19;message-loss@11842+1069:n1,o2,v11;clogged-link@16381+2553:n2,o1;" +
@@ -67,6 +67,17 @@ public sealed class SwarmPlansTests
         }
 
         Assert.Equal([1, 2, 3, 4, 5, 6, 7], Drawn.Select(plan => plan.Replicas).Distinct().Order());
+    }
+
+    [Fact]
+    public void Draw_HalfOfTheSeeds_ShareALogAmongSeveralRings()
+    {
+        FaultPlan[] sharing = [.. Drawn.Where(plan => plan.SharesLog)];
+
+        Assert.Equal(Seeds / 2, sharing.Length);
+        Assert.All(sharing, plan => Assert.InRange(plan.Groups, 2, 4));
+        Assert.Equal([0, 2, 3], sharing.Select(plan => plan.Shards).Distinct().Order());
+        Assert.All(Enum.GetValues<FaultKind>(), kind => Assert.Contains(sharing, plan => Has(plan, kind)));
     }
 
     [Fact]

@@ -22,7 +22,7 @@ internal sealed class HostedGroups(ShardSetup setup, GroupTable groups, GroupOpe
     /// <summary>A log that is on its apply shard follows in a later turn.</summary>
     public void Follow(in Moment now)
     {
-        if (control.Map is not { } map)
+        if (control.Hosting is not { } map)
         {
             return;
         }

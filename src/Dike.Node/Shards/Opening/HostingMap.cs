@@ -6,7 +6,7 @@ namespace Dike.Node.Shards;
 /// <inheritdoc/>
 internal sealed class HostingMap(NodeControl control, NodeBuilds? builds) : IHostingMap
 {
-    public ImmutableArray<AssignedRing> RingsOf(int log) => control.Map?.RingsOf(log) ?? [];
+    public ImmutableArray<AssignedRing> RingsOf(int log) => control.Hosting?.RingsOf(log) ?? [];
 
     public bool IsGone(int group) => control.Map?.IsDeleted(group) == true;
 

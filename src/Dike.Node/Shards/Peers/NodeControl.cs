@@ -10,6 +10,7 @@ internal sealed class NodeControl
 {
     private readonly GroupTable _groups;
     private readonly LeaderBoard _leaders;
+    private readonly Func<ClusterMap?>? _hosting;
 
     public NodeControl(ShardSetup setup, GroupTable groups)
     {
@@ -22,6 +23,7 @@ internal sealed class NodeControl
         int self = Places.IndexOf(setup.Identity.Name);
         Invariant.Require(self >= 0, $"node {setup.Identity.Name}");
         _groups = groups;
+        _hosting = setup.Hosting;
         Outboxes = [.. Enumerable.Range(0, Places.Count).Select(_ => new PeerOutbox(setup.TargetFrameBytes))];
         Liveness = new NodeSide(setup, Places, self, groups, Outboxes);
         _leaders = new LeaderBoard(setup, Places, self, Liveness.Core);
@@ -38,6 +40,9 @@ internal sealed class NodeControl
     /// <summary>The map that the shard acts on; null before the first one.</summary>
     public ClusterMap? Map { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
+    /// <summary>The map that says which rings share a log.</summary>
+    public ClusterMap? Hosting => Map ?? _hosting?.Invoke();
+
     /// <summary>Whether it has all that was decided before this node started.</summary>
     public bool IsMapCurrent { get; set; }
 
@@ -47,7 +52,7 @@ internal sealed class NodeControl
     /// <summary>Why the cluster needs a node's data, of some groups or of all, or null. Safe to call from any thread.</summary>
     public string? NeedOf(string node, IReadOnlySet<int>? groups) => NodeNeed.Of(node, Routes, _leaders.DirectoryLeader, groups);
 
-    public string? LeaderOf(int group) => _leaders.LeaderOf(Map?.LogOf(group) ?? group);
+    public string? LeaderOf(int group) => _leaders.LeaderOf(Hosting?.LogOf(group) ?? group);
 
     public void Follow(ClusterMap map, in Moment now)
     {

@@ -27,6 +27,9 @@ internal sealed record ShardSetup
     /// <summary>Null where the host places replicas itself, as the fault simulator does.</summary>
     public required ScalingSetup? Scaling { get; init; }
 
+    /// <summary>Without <see cref="Scaling"/>, the map that says which rings share a log. Its nodes and placements are ignored.</summary>
+    public Func<ClusterMap?>? Hosting { get; init; }
+
     public required FeatureGate Features { get; init; }
 
     public required RestoreGate RestoreGate { get; init; }

@@ -1,12 +1,13 @@
 using Dike.Paxos;
 using Dike.Testing.Simulation;
+using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Tests.Simulation;
 
 /// <summary>The one clock of a run and the clocks of nodes that derive from it.</summary>
-public sealed class VirtualTimeTests
+public sealed class LoopTimeTests
 {
-    private readonly VirtualTime _time = new();
+    private readonly EventLoop _time = LoopTime.NewLoop();
     private readonly List<(string Name, long At)> _happened = [];
 
     [Fact]
@@ -19,7 +20,7 @@ public sealed class VirtualTimeTests
         Assert.False(_time.Run(100, () => false));
 
         Assert.Equal([("first", 10), ("second", 10), ("late", 20)], _happened);
-        Assert.Equal((100L, 3L), (_time.Now, _time.Handled));
+        Assert.Equal((100L, 3L), (_time.Microseconds, _time.Steps));
     }
 
     [Fact]
@@ -44,7 +45,7 @@ public sealed class VirtualTimeTests
         Assert.True(_time.Run(100, () => _happened.Count == 1));
 
         Assert.Single(_happened);
-        Assert.Equal(10, _time.Now);
+        Assert.Equal(10, _time.Microseconds);
     }
 
     [Fact]
@@ -56,9 +57,9 @@ public sealed class VirtualTimeTests
     }
 
     [Fact]
-    public void NodeClock_RateChanges_GoesOnFromWhereItWas()
+    public void FaultyClock_RateChanges_GoesOnFromWhereItWas()
     {
-        var clock = new NodeClock(_time);
+        var clock = new FaultyClock(_time);
         _time.Run(1_000_000, () => false);
         Assert.Equal(1_000, clock.MonotonicMs);
 
@@ -71,16 +72,16 @@ public sealed class VirtualTimeTests
     }
 
     [Fact]
-    public void NodeClock_WallClockJumps_MonotonicDoesNot()
+    public void FaultyClock_WallClockJumps_MonotonicDoesNot()
     {
-        var clock = new NodeClock(_time);
+        var clock = new FaultyClock(_time);
         long before = clock.UtcTicks;
 
-        clock.OffsetTicks = -TimeSpan.TicksPerHour;
+        clock.Jump(-3_600);
 
         Assert.Equal(-TimeSpan.TicksPerHour, clock.UtcTicks - before);
         Assert.Equal(0, clock.MonotonicMs);
     }
 
-    private void At(long at, string name) => _time.At(at, () => _happened.Add((name, _time.Now)));
+    private void At(long at, string name) => _time.At(at, () => _happened.Add((name, _time.Microseconds)));
 }

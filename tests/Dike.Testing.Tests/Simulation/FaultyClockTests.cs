@@ -1,18 +1,19 @@
 using Dike.Testing.Simulation;
+using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Tests.Simulation;
 
 /// <summary>The clocks of a node under faults, and that nothing of those is left once they are set right.</summary>
-public sealed class NodeClockTests
+public sealed class FaultyClockTests
 {
     [Fact]
     public void SetRight_AfterDriftAndJump_ShowsWhatAClockWithoutFaultsShows()
     {
-        var time = new VirtualTime();
-        var faulty = new NodeClock(time);
-        var right = new NodeClock(time);
+        EventLoop time = LoopTime.NewLoop();
+        var faulty = new FaultyClock(time);
+        var right = new FaultyClock(time);
         faulty.Rate = 1.5;
-        faulty.OffsetTicks = 3 * TimeSpan.TicksPerSecond;
+        faulty.Jump(3);
         Pass(time, 10_000_000);
         long before = faulty.MonotonicMs;
 
@@ -28,9 +29,9 @@ public sealed class NodeClockTests
     [Fact]
     public void Rate_BackToOne_WallClockStaysOff()
     {
-        var time = new VirtualTime();
-        var clock = new NodeClock(time);
-        var right = new NodeClock(time);
+        EventLoop time = LoopTime.NewLoop();
+        var clock = new FaultyClock(time);
+        var right = new FaultyClock(time);
         clock.Rate = 2;
         Pass(time, 3_000_000);
 
@@ -43,7 +44,7 @@ public sealed class NodeClockTests
     public void NoteRead_AfterAJump_TheFaultHasHitOnce()
     {
         var hits = new List<FaultKind>();
-        var clock = new NodeClock(new VirtualTime()) { Hit = hits.Add };
+        var clock = new FaultyClock(LoopTime.NewLoop()) { Hit = hits.Add };
         clock.Jump(-3);
         Assert.Empty(hits);
 
@@ -57,8 +58,8 @@ public sealed class NodeClockTests
     public void NoteRead_ClockWasSetRightBefore_NothingHasHit()
     {
         var hits = new List<FaultKind>();
-        var time = new VirtualTime();
-        var clock = new NodeClock(time) { Hit = hits.Add };
+        EventLoop time = LoopTime.NewLoop();
+        var clock = new FaultyClock(time) { Hit = hits.Add };
         clock.Jump(-3);
         clock.Drift(1.5, FaultKind.ClockDrift);
         Pass(time, 1_000_000);
@@ -73,8 +74,8 @@ public sealed class NodeClockTests
     public void NoteRead_DriftHasNotSummedUpYet_HitsOnlyWhenTheTimeIsWrong()
     {
         var hits = new List<FaultKind>();
-        var time = new VirtualTime();
-        var clock = new NodeClock(time) { Hit = hits.Add };
+        EventLoop time = LoopTime.NewLoop();
+        var clock = new FaultyClock(time) { Hit = hits.Add };
         clock.Drift(1.01, FaultKind.ClockDrift);
         Pass(time, 50_000);
         clock.NoteRead();
@@ -89,9 +90,9 @@ public sealed class NodeClockTests
     [Fact]
     public void IsStanding_UntilTheNextReading_MissesThatTimeOnTheMonotonicClockAlone()
     {
-        var time = new VirtualTime();
-        var clock = new NodeClock(time);
-        var right = new NodeClock(time);
+        EventLoop time = LoopTime.NewLoop();
+        var clock = new FaultyClock(time);
+        var right = new FaultyClock(time);
         Pass(time, 1_000_000);
         clock.IsStanding = true;
         Pass(time, 7_000_000);
@@ -107,9 +108,9 @@ public sealed class NodeClockTests
     [Fact]
     public void SetRight_WhileItStands_BothGoOn()
     {
-        var time = new VirtualTime();
-        var clock = new NodeClock(time) { IsStanding = true };
-        var right = new NodeClock(time);
+        EventLoop time = LoopTime.NewLoop();
+        var clock = new FaultyClock(time) { IsStanding = true };
+        var right = new FaultyClock(time);
         Pass(time, 3_000_000);
 
         clock.SetRight();
@@ -118,10 +119,10 @@ public sealed class NodeClockTests
         Assert.Equal((right.UtcTicks, 1_000), (clock.UtcTicks, clock.MonotonicMs));
     }
 
-    private static void Pass(VirtualTime time, long us)
+    private static void Pass(EventLoop time, long us)
     {
         bool isOver = false;
         time.In(us, () => isOver = true);
-        Assert.True(time.Run(time.Now + us + 1, () => isOver));
+        Assert.True(time.Run(time.Microseconds + us + 1, () => isOver));
     }
 }
