@@ -82,7 +82,7 @@ internal static class UniqueReads
 
     private static void WriteGains(string stamp, string key, AppliedRing applier, WireWriter writer)
     {
-        TransactionEffects? effects = applier.Transactions.HolderOf(key) is { } holder && holder.Id.Stamp == stamp ? holder.Effects : null;
+        PreparedWrites? effects = applier.Transactions.HolderOf(key) is { } holder && holder.Id.Stamp == stamp ? holder.Effects : null;
         ImmutableArray<UniqueValue> gained = effects is null ? [] : applier.Tables.UniqueChangesOf(effects).Gained;
         writer.Bool(effects is not null);
         writer.List(gained, value => value.Write(writer));

@@ -1,27 +1,21 @@
 namespace Dike.Node.Replicated;
 
-/// <summary>The machine that a command's handler runs on.</summary>
-internal enum RunTarget
+/// <summary>What a command commits with.</summary>
+internal enum RunKind
 {
-    /// <summary>The key's own, in place.</summary>
-    Key,
+    /// <summary>Nothing else. The <see cref="CommandRunner"/> keeps it or rolls it back.</summary>
+    Alone,
 
-    /// <summary>A new one, because the key has no state. It is dropped unless the command succeeds.</summary>
-    NewKey,
-
-    /// <summary>A transaction's copy. The <see cref="PartRunner"/> judges missing keys and unique values for its whole part.</summary>
-    Copy,
-
-    /// <summary>Any machine that the <see cref="RingSteps"/> run on. They too judge missing keys and unique values.</summary>
+    /// <summary>The other steps of its entry. Their unique values are claimed after the last one.</summary>
     Step,
+
+    /// <summary>The other steps of a transaction's part, in a later entry. Their unique values are claimed before that.</summary>
+    Part,
 }
 
 /// <summary>How a command's handler runs.</summary>
-/// <param name="Target">On which machine.</param>
+/// <param name="Kind">What it commits with.</param>
 /// <param name="Rollback">Checks the state that it leaves.</param>
 /// <param name="Log">Takes its changes of state collections. Null for a machine without any.</param>
-internal readonly record struct HandlerRun(RunTarget Target, KeyRollback Rollback, ChangeLog? Log)
-{
-    /// <summary>Whether no other command must commit with it.</summary>
-    public bool IsByItself => Target is RunTarget.Key or RunTarget.NewKey;
-}
+/// <param name="IsNewKey">Whether the key has no state, so that the <see cref="CommandRules"/> make its machine.</param>
+internal readonly record struct HandlerRun(RunKind Kind, KeyRollback Rollback, ChangeLog? Log, bool IsNewKey);

@@ -1,3 +1,5 @@
+using Dike.Paxos;
+
 namespace Dike.Node.Replicated;
 
 /// <summary>
@@ -10,7 +12,7 @@ internal abstract class KeyRollback(bool checksState, ChangeLog? log = null)
 {
     public bool ChecksState => checksState;
 
-    public ChangeLog? Log => log;
+    public ChangeLog? Log { get; protected set; } = log;
 
     /// <summary>Whether the group has refused what the handler itself has accepted and written.</summary>
     public static bool IsOverruled(StoredResult result) => VoteCodec.Read(result) == Vote.StartAgain || IndexLimit.IsRefusal(result);
@@ -33,6 +35,24 @@ internal abstract class KeyRollback(bool checksState, ChangeLog? log = null)
     /// <summary>Gives the key the machine as it was before the command.</summary>
     /// <exception cref="GroupHaltedException">That has failed.</exception>
     public abstract void Undo(ref KeptMachine kept, uint method, in CommandOutcome outcome);
+
+    /// <summary>Takes the place of <see cref="Undo"/> for a command that may still commit, and keeps what it has done.</summary>
+    /// <param name="kept">The key's machine, which is rolled back in any case.</param>
+    /// <param name="method">The command.</param>
+    /// <param name="outcome">The group's refusal.</param>
+    /// <param name="changed">The machine that the command has left.</param>
+    /// <param name="changes">What must be redone in that machine's state collections, or null.</param>
+    /// <returns>False if that machine does not pass <see cref="Settle"/>.</returns>
+    public virtual bool TrySetAside(ref KeptMachine kept, uint method, in CommandOutcome outcome, out KeptMachine changed, out ChangeLog? changes)
+    {
+        // The check comes last, because its export replaces the undo point.
+        object machine = kept.Machine;
+        Undo(ref kept, method, outcome);
+        Invariant.Require(kept.Machine != machine, $"the command {method} was rolled back in its own machine");
+        changed = kept with { Machine = machine, Credit = 0 };
+        changes = null;
+        return Settle(ref changed, changes, out _) == Settlement.Done;
+    }
 
     /// <summary>The command has succeeded, and the key keeps its machine.</summary>
     public virtual void Keep(ref KeptMachine kept, in LogEntry entry)

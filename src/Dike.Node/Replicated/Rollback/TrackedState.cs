@@ -13,9 +13,6 @@ internal sealed class TrackedState(MachineType type)
     private ArrayBufferWriter<byte> _before = new();
     private ArrayBufferWriter<byte> _after = new();
 
-    /// <summary>The log of commands outside transactions.</summary>
-    public ChangeLog Log { get; } = new();
-
     /// <summary>The size of the members that the last check had to export.</summary>
     public int CheckedBytes => _after.WrittenCount;
 

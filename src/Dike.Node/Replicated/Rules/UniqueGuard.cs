@@ -1,6 +1,6 @@
 namespace Dike.Node.Replicated;
 
-/// <summary>Notices that a command which runs in place has given its key a unique value, so that it is rolled back and prepared instead.</summary>
+/// <summary>Notices that a command which runs alone has given its key a unique value, so that it waits for the claim.</summary>
 internal sealed class UniqueGuard(MachineType type)
 {
     private object?[]? _before;

@@ -197,8 +197,8 @@ internal sealed class CommandApplier(AppliedRing applier, CommandRunner runner, 
         else
         {
             Rules.BeforeCommand(entry, held, context);
-            outcome = runner.Run(entry, held, at);
-            hasRun = Rules.AfterCommand(entry, held, context, ref outcome);
+            outcome = runner.Run(entry, held, at, out UnclaimedRun? unclaimed);
+            hasRun = Rules.AfterCommand(entry, held, unclaimed, context, ref outcome);
         }
 
         ErasureRules.Tag(outcome.Result, entry, command, _tables, RingName);

@@ -18,8 +18,17 @@ internal sealed class CommandRules(AppliedRing applier, HandlerInvoker handler, 
     private readonly IndexLimit _indexLimit = new(applier.Type, applier.States);
     private IndexLimit.Excess? _excessBefore;
 
+    // What rule 4 has replaced, until the command ends.
+    private CommandOutcome _beforeClaims;
+
     /// <summary>The last slot whose handler has itself rejected its command. The group can refuse a command after its handler, too.</summary>
     public Slot RejectedByHandler { get; private set; }
+
+    /// <summary>Whether only rule 4 has refused the command, and rule 7 can make its claims in the same entry.</summary>
+    public bool ClaimsInThisLog(StoredResult result) => LacksClaims(result) && LocalClaims.AreUsable(applier);
+
+    /// <summary>What the handler's last run would have come to without rule 4.</summary>
+    public CommandOutcome BeforeClaims(in CommandOutcome outcome) => LacksClaims(outcome.Result) ? _beforeClaims : outcome;
 
     public void BeforeCommand(in LogEntry entry, HeldCommand? held, in SystemContext context)
     {
@@ -36,19 +45,20 @@ internal sealed class CommandRules(AppliedRing applier, HandlerInvoker handler, 
         FollowIndexes(handler.At);
 
         // 2. A missing key gets a machine, unless the command needs the key and there is nothing to erase.
-        if (run.Target == RunTarget.NewKey && CreateMachine(ref kept, entry) is { } refusal)
+        if (run.IsNewKey && CreateMachine(ref kept, entry, run.Kind) is { } refusal)
         {
             return refusal;
         }
 
         // Rules 3 and 4 compare the state that the handler leaves with this one.
         _excessBefore = _indexLimit.FindExcess(entry.Key, kept.Machine);
-        if (run.IsByItself)
+        if (run.Kind != RunKind.Alone)
         {
-            _unique?.Begin(run.Target == RunTarget.Key ? kept.Machine : null);
+            return null;
         }
 
-        if (run.Target == RunTarget.Key && (_unique is not null || _indexLimit.IsOn))
+        _unique?.Begin(run.IsNewKey ? null : kept.Machine);
+        if (!run.IsNewKey && (_unique is not null || _indexLimit.IsOn))
         {
             run.Rollback.ExpectOverruling(kept.Machine);
         }
@@ -69,10 +79,11 @@ internal sealed class CommandRules(AppliedRing applier, HandlerInvoker handler, 
             outcome = new CommandOutcome(refusal);
         }
 
-        // 4. A unique value must be claimed before the key has it, so the command starts again in rule 7.
-        if (outcome.Result.KeepsChanges && run.IsByItself
+        // 4. A unique value must be claimed before the key has it, so the command is rolled back until rule 7. Steps claim after the last one.
+        if (outcome.Result.KeepsChanges && run.Kind == RunKind.Alone
             && _unique?.Gains(entry.Key, isForgotten ? null : kept.Machine, applier.Tables.Level) == true)
         {
+            _beforeClaims = outcome;
             outcome = new CommandOutcome(VoteCodec.StartAgain(slot));
         }
 
@@ -88,7 +99,7 @@ internal sealed class CommandRules(AppliedRing applier, HandlerInvoker handler, 
         }
 
         // 6. A command that needs a missing key may only erase it, and only a client's command creates an erased key again.
-        if (run.Target == RunTarget.NewKey && JudgeNewKey(entry, outcome.Result) is { } missing)
+        if (run.IsNewKey && CheckNewKey(entry, outcome.Result) is { } missing)
         {
             outcome = new CommandOutcome(missing);
         }
@@ -98,7 +109,7 @@ internal sealed class CommandRules(AppliedRing applier, HandlerInvoker handler, 
 
     /// <summary>Follows the rollback, if there was one.</summary>
     /// <returns>Whether the run in place counts as the command's run.</returns>
-    public bool AfterCommand(in LogEntry entry, HeldCommand? held, in SystemContext context, ref CommandOutcome outcome)
+    public bool AfterCommand(in LogEntry entry, HeldCommand? held, UnclaimedRun? unclaimed, in SystemContext context, ref CommandOutcome outcome)
     {
         if (outcome.Result.KeepsChanges)
         {
@@ -117,31 +128,35 @@ internal sealed class CommandRules(AppliedRing applier, HandlerInvoker handler, 
             return true;
         }
 
-        bool startsAgain = VoteCodec.Read(outcome.Result) == Vote.StartAgain;
-        if (startsAgain)
+        // 7. A workflow's cancel moves into the inbox, whatever the group's reason was.
+        // Another command that gains a value claims it in this log, or is prepared.
+        bool lacksClaims = LacksClaims(outcome.Result);
+        bool isTakenOver = held is null or Waiter && WorkflowRefusals.TakesOverCancel(entry, outcome.Result, _tables, applier.Description.Ring);
+        _beforeClaims = default;
+        if (lacksClaims && (isTakenOver || unclaimed is null))
         {
             // The next run logs.
             handler.DropLog();
         }
 
-        // 7. A workflow's cancel moves into the inbox, whatever the group's reason was.
-        // Another command that gains a value claims it in this log, or is prepared.
-        if (held is null or Waiter && WorkflowRefusals.TakesOverCancel(entry, outcome.Result, _tables, applier.Description.Ring))
+        if (isTakenOver)
         {
             outcome = new CommandOutcome(StoredResult.Done(context.At.Slot, default));
         }
-        else if (startsAgain && LocalClaims.AreUsable(applier) && LocalClaims.TryRun(entry, held, context) is { } claimed)
+        else if (ClaimsInThisLog(outcome.Result) && LocalClaims.TryRun(entry, held, unclaimed, context) is { } claimed)
         {
             outcome = claimed;
             return true;
         }
-        else if (startsAgain)
+        else if (lacksClaims)
         {
             outcome = new CommandOutcome(applier.TransactionRunner.PrepareSingle(entry, held, context));
         }
 
-        return !startsAgain;
+        return !lacksClaims;
     }
+
+    private static bool LacksClaims(StoredResult result) => VoteCodec.Read(result) == Vote.StartAgain;
 
     private void FollowIndexes(in Occasion at)
     {
@@ -150,7 +165,7 @@ internal sealed class CommandRules(AppliedRing applier, HandlerInvoker handler, 
     }
 
     /// <returns>Why the key gets none, or null.</returns>
-    private StoredResult? CreateMachine(ref KeptMachine kept, in LogEntry entry)
+    private StoredResult? CreateMachine(ref KeptMachine kept, in LogEntry entry, RunKind kind)
     {
         Slot slot = handler.At.Slot;
         bool needsKey = _type.Contract.NeedsKey(entry.Method);
@@ -161,7 +176,8 @@ internal sealed class CommandRules(AppliedRing applier, HandlerInvoker handler, 
 
         if (!_tables.States.TryCreate(out object? machine, out Exception? failure))
         {
-            return needsKey ? StoredResult.NotFound(slot) : StoredResult.Failed(slot, failure);
+            // Logged parts have failed here, even if the command needs its key.
+            return needsKey && kind != RunKind.Part ? StoredResult.NotFound(slot) : StoredResult.Failed(slot, failure);
         }
 
         kept = new KeptMachine(machine);
@@ -169,7 +185,7 @@ internal sealed class CommandRules(AppliedRing applier, HandlerInvoker handler, 
     }
 
     /// <returns>What the command comes to in place of its result, or null.</returns>
-    private StoredResult? JudgeNewKey(in LogEntry entry, StoredResult result)
+    private StoredResult? CheckNewKey(in LogEntry entry, StoredResult result)
     {
         if (_type.Contract.NeedsKey(entry.Method) && !erasure.KeepOnlyErasure(handler.Context, result, entry.Method))
         {
@@ -177,17 +193,11 @@ internal sealed class CommandRules(AppliedRing applier, HandlerInvoker handler, 
             return StoredResult.NotFound(handler.At.Slot);
         }
 
-        bool createsKey = result.KeepsChanges && !handler.IsForgotten;
-        if ((createsKey || VoteCodec.Read(result) == Vote.StartAgain) && handler.Held is OutboxItem && erasure.WasErased(entry.Key))
-        {
-            return ErasureGuard.LateMessage(handler.At.Slot);
-        }
-
-        if (createsKey)
-        {
-            erasure.NoteCreated(entry.Key);
-        }
-
-        return null;
+        bool createsKey = (result.KeepsChanges && !handler.IsForgotten) || LacksClaims(result);
+        return createsKey && IsLate(handler.Held) && erasure.WasErased(entry.Key) ? ErasureGuard.LateMessage(handler.At.Slot) : null;
     }
+
+    /// <summary>Whether no client has sent the command now. A timer's own key has a state, but its procedure can reach any key.</summary>
+    private bool IsLate(HeldCommand? held) => held is OutboxItem or HeldStep { Procedure: OutboxItem }
+        || (held is HeldStep && _tables.Level >= FeatureLevels.ErasureInProcedures);
 }

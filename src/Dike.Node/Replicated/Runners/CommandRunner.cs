@@ -5,8 +5,8 @@ using Dike.Paxos;
 namespace Dike.Node.Replicated;
 
 /// <summary>
-/// Runs one command on one key so that it either takes effect whole or leaves no trace, alike on every replica. The <see cref="HandlerInvoker"/>
-/// calls the handler, the <see cref="CommandRules"/> may refuse what it has done, and a <see cref="KeyRollback"/> takes that back.
+/// Runs one command on one key, alike on every replica. The <see cref="HandlerInvoker"/> calls the handler, and the <see cref="CommandRules"/> may
+/// refuse what it has done. A <see cref="KeyRollback"/> then rolls back a command that has come alone, and the <see cref="RingSteps"/> a step.
 /// </summary>
 internal sealed class CommandRunner
 {
@@ -20,7 +20,7 @@ internal sealed class CommandRunner
     // Keys too large to rehearse. With state collections, only the rehearsal would export them, again and again.
     private readonly HashSet<string> _unrehearsed = [];
 
-    // A slot runs one command in place. The expiry of its key may have run on a copy before it.
+    // A slot runs one command alone. The expiry of its key may have run as a step before it.
     private Slot _lastRun;
 
     /// <summary>Serves the applier's current tables. A reset or a restore needs a new runner.</summary>
@@ -44,9 +44,13 @@ internal sealed class CommandRunner
 
     public CommandRules Rules => _rules;
 
-    /// <summary>Runs a command in place: of its own entry, or one that was <paramref name="held"/>.</summary>
+    /// <summary>Runs a command alone. It takes effect whole, or leaves no trace.</summary>
+    /// <param name="entry">The command.</param>
+    /// <param name="held">What it runs from, or null for a command of its own entry.</param>
+    /// <param name="at">Where in the log.</param>
+    /// <param name="unclaimed">What it has done, if that only lacks claims which this log can make; or null.</param>
     /// <exception cref="GroupHaltedException">This process or build has failed, and not the command. Other replicas may have applied it.</exception>
-    public CommandOutcome Run(in LogEntry entry, HeldCommand? held, in Occasion at)
+    public CommandOutcome Run(in LogEntry entry, HeldCommand? held, in Occasion at, out UnclaimedRun? unclaimed)
     {
         Invariant.Require(at.Slot > _lastRun, $"slot {at.Slot} after {_lastRun}");
         _lastRun = at.Slot;
@@ -56,7 +60,9 @@ internal sealed class CommandRunner
             RunCache? runs = _states.Live.Runs;
             _handler.Handover = runs is null ? null : _handler.HandOver(runs.Remove(entry.Key), entry.Method);
             ref KeptMachine existing = ref _states.At(entry.Key);
-            CommandOutcome outcome = Unsafe.IsNullRef(ref existing) ? RunOnNew(entry) : RunOnExisting(ref existing, entry, rollback);
+            CommandOutcome outcome = Unsafe.IsNullRef(ref existing)
+                ? RunOnNew(entry, out unclaimed)
+                : RunOnExisting(ref existing, entry, rollback, out unclaimed);
             if (_handler.Handover?.Left is { } run && outcome.Result.KeepsChanges && !_handler.IsForgotten)
             {
                 runs!.Offer(entry.Key, run, at.LogTime);
@@ -77,51 +83,28 @@ internal sealed class CommandRunner
         }
     }
 
-    /// <summary>Makes the machine that a transaction runs on. It shares the original's state collections, so its log must be undone.</summary>
-    public bool TryCopy(object? original, [NotNullWhen(true)] out object? copy, [NotNullWhen(false)] out Exception? failure) =>
-        original is not null && _rollbacks.Tracked is { } tracked
-            ? tracked.TryFork(original, out copy, out failure)
-            : _states.TryCopy(original, out copy, out failure);
-
-    /// <summary>Runs a command of a transaction on a machine that no key has. Nothing is rolled back, and its output stays in its context.</summary>
-    /// <remarks>A failure of the process is left to the caller, which may meet the same while it copies the machine.</remarks>
-    public CommandOutcome RunOnCopy(
-        ref object machine, in LogEntry entry, HeldCommand? held, in Occasion at, ChangeLog? log, out CommandContext? context)
-    {
-        _handler.Begin(entry, held, at);
-        try
-        {
-            var kept = new KeptMachine(machine);
-            CommandOutcome outcome = RunRehearsed(ref kept, entry, new HandlerRun(RunTarget.Copy, _rollbacks.WithoutProof, log), out _);
-            machine = kept.Machine;
-            context = _handler.Context;
-            return outcome;
-        }
-        finally
-        {
-            _handler.End();
-        }
-    }
+    /// <summary>Makes a machine for steps. It shares the original's state collections, so its log must be undone.</summary>
+    public bool TryCopy(object original, [NotNullWhen(true)] out object? copy, [NotNullWhen(false)] out Exception? failure) =>
+        _rollbacks.Tracked is { } tracked ? tracked.TryFork(original, out copy, out failure) : _states.TryCopy(original, out copy, out failure);
 
     /// <summary>Whether a command on an existing key has the state that it leaves checked.</summary>
     public bool ChecksState(uint method) => _type.TryFindCommand(method, out UndoKind way) && _rollbacks.Of(way).ChecksState;
 
-    /// <summary>Runs a command for the <see cref="RingSteps"/>, which take it back if need be. Its output stays in its context.</summary>
-    public CommandOutcome RunStep(
-        ref KeptMachine kept, in LogEntry entry, HeldCommand? held, in Occasion at, ChangeLog? log, bool usesProof, out CommandContext? context)
+    /// <summary>Runs a command for the <see cref="RingSteps"/>, which roll it back if need be. Its output stays in the handler's context.</summary>
+    /// <remarks>
+    /// <paramref name="kept"/> has no machine if the key is missing. A failure of the process is left to the caller, which may meet the same
+    /// while it copies the machine.
+    /// </remarks>
+    public CommandOutcome RunStep(ref KeptMachine kept, in LogEntry entry, HeldCommand? held, in Occasion at, RunKind kind, ChangeLog? log)
     {
-        UndoKind way = _handler.Begin(entry, held, at, isStep: true);
+        Invariant.Require(kind != RunKind.Alone, $"a step of slot {at.Slot} runs alone");
+        UndoKind way = _handler.Begin(entry, held, at, isStep: kind == RunKind.Step);
         try
         {
-            KeyRollback rollback = usesProof ? _rollbacks.Of(way) : _rollbacks.WithoutProof;
-            CommandOutcome outcome = RunRehearsed(ref kept, entry, new HandlerRun(RunTarget.Step, rollback, log), out _);
-            if (_rollbacks.WithoutProof.ChecksState && !rollback.ChecksState)
-            {
-                // The next export looks for what the proof has ruled out.
-                kept.Last = -1;
-            }
-
-            context = _handler.Context;
+            bool isNewKey = kept.Machine is null;
+            KeyRollback rollback = isNewKey || kind == RunKind.Part ? _rollbacks.WithoutProof : _rollbacks.Of(way);
+            CommandOutcome outcome = RunRehearsed(ref kept, entry, new HandlerRun(kind, rollback, log, isNewKey), out _);
+            NoteProof(ref kept, rollback);
             return outcome;
         }
         finally
@@ -130,22 +113,38 @@ internal sealed class CommandRunner
         }
     }
 
-    private CommandOutcome RunOnNew(in LogEntry entry)
+    /// <summary>If a proof has spared a step its check, the next export looks for what the proof has ruled out.</summary>
+    private void NoteProof(ref KeptMachine kept, KeyRollback rollback)
     {
+        if (_rollbacks.WithoutProof.ChecksState && !rollback.ChecksState)
+        {
+            kept.Last = -1;
+        }
+    }
+
+    private CommandOutcome RunOnNew(in LogEntry entry, out UnclaimedRun? unclaimed)
+    {
+        unclaimed = null;
         KeptMachine kept = default;
         KeyRollback rollback = _rollbacks.WithoutProof;
-        CommandOutcome outcome = RunHandler(ref kept, entry, new HandlerRun(RunTarget.NewKey, rollback, rollback.Log), out _);
-        bool createsKey = outcome.Result.KeepsChanges && !_handler.IsForgotten;
-        if (createsKey)
+        CommandOutcome outcome = RunHandler(ref kept, entry, new HandlerRun(RunKind.Alone, rollback, rollback.Log, IsNewKey: true), out _);
+        if (outcome.Result.KeepsChanges && !_handler.IsForgotten)
         {
+            Erasure.NoteCreated(entry.Key);
             _states.Put(entry.Key, kept);
+        }
+        else if (_rules.ClaimsInThisLog(outcome.Result) && rollback.Settle(ref kept, rollback.Log, out _) == Settlement.Done)
+        {
+            unclaimed = new UnclaimedRun(kept, Changes: null, _rules.BeforeClaims(outcome), _handler.Context);
         }
 
         return outcome;
     }
 
-    private CommandOutcome RunOnExisting(ref KeptMachine kept, in LogEntry entry, KeyRollback rollback)
+    private CommandOutcome RunOnExisting(ref KeptMachine kept, in LogEntry entry, KeyRollback rollback, out UnclaimedRun? unclaimed)
     {
+        unclaimed = null;
+
         // In this order, because what a snapshot exports serves as an undo point.
         _states.BeforeChange(entry.Key, ref kept);
         if (rollback.Prepare(ref kept) is { } failure)
@@ -153,7 +152,7 @@ internal sealed class CommandRunner
             return new CommandOutcome(StoredResult.Failed(_handler.At.Slot, failure));
         }
 
-        var run = new HandlerRun(RunTarget.Key, rollback, rollback.Log);
+        var run = new HandlerRun(RunKind.Alone, rollback, rollback.Log, IsNewKey: false);
         CommandOutcome outcome = RunRehearsed(ref kept, entry, run, out Settlement settlement);
         if (settlement == Settlement.Shared || (settlement == Settlement.NotExported && _states.KeepsRecords))
         {
@@ -166,7 +165,7 @@ internal sealed class CommandRunner
 
         if (!outcome.Result.KeepsChanges)
         {
-            rollback.Undo(ref kept, entry.Method, outcome);
+            unclaimed = RollBack(ref kept, entry.Method, rollback, outcome);
         }
         else if (_handler.IsForgotten)
         {
@@ -179,6 +178,26 @@ internal sealed class CommandRunner
         }
 
         return outcome;
+    }
+
+    /// <returns>What the command has done, if it only lacks its claims; or null.</returns>
+    private UnclaimedRun? RollBack(ref KeptMachine kept, uint method, KeyRollback rollback, in CommandOutcome outcome)
+    {
+        if (!_rules.ClaimsInThisLog(outcome.Result))
+        {
+            rollback.Undo(ref kept, method, outcome);
+            return null;
+        }
+
+        // The rollback may run earlier commands, with their own contexts.
+        CommandContext? context = _handler.Context;
+        if (!rollback.TrySetAside(ref kept, method, outcome, out KeptMachine changed, out ChangeLog? changes))
+        {
+            return null;
+        }
+
+        NoteProof(ref changed, rollback);
+        return new UnclaimedRun(changed, changes, _rules.BeforeClaims(outcome), context);
     }
 
     private CommandOutcome RunHandler(ref KeptMachine kept, in LogEntry entry, in HandlerRun run, out Settlement settlement)
@@ -197,10 +216,16 @@ internal sealed class CommandRunner
     /// <summary>Only states that each command checks are rehearsed, because a restore of the others loses nothing.</summary>
     private CommandOutcome RunRehearsed(ref KeptMachine kept, in LogEntry entry, in HandlerRun run, out Settlement settlement)
     {
-        Rehearsal? rehearsal = run.Rollback.ChecksState && _notes?.WantsRehearsal() == true ? Rehearse(kept.Machine, entry, run) : null;
+        bool rehearses = !run.IsNewKey && run.Rollback.ChecksState && _notes?.WantsRehearsal() == true;
+        Rehearsal? rehearsal = rehearses ? Rehearse(kept.Machine, entry, run) : null;
         CommandOutcome outcome = RunHandler(ref kept, entry, run, out settlement);
-        if (rehearsal is not null && settlement == Settlement.Done && !KeyRollback.IsOverruled(outcome.Result)
-            && rehearsal.FindDifference(outcome.Result, _handler.Context, _handler.At, kept.Machine) is { } difference)
+        if (rehearsal is null || settlement != Settlement.Done)
+        {
+            return outcome;
+        }
+
+        StoredResult result = _rules.BeforeClaims(outcome).Result;
+        if (!KeyRollback.IsOverruled(result) && rehearsal.FindDifference(result, _handler.Context, _handler.At, kept.Machine) is { } difference)
         {
             _notes!.Differs(difference);
         }
@@ -220,7 +245,7 @@ internal sealed class CommandRunner
             CommandOutcome outcome = _type.HasStateCollections
                 ? RunHandler(ref kept, entry, run with { Log = new ChangeLog() }, out _)
                 : _handler.Invoke(copy, entry, log: null);
-            return (outcome.Result, _handler.Context);
+            return (_rules.BeforeClaims(outcome).Result, _handler.Context);
         });
         if (rehearsal is null && _type.HasStateCollections && _unrehearsed.Count < Rehearsal.MostLargeKeys)
         {

@@ -93,7 +93,7 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
             + Rings.Sum(static ring => ring.ScheduledRecords);
 
     /// <inheritdoc cref="UniqueChanges.Of"/>
-    public UniqueChanges UniqueChangesOf(TransactionEffects effects) => UniqueChanges.Of(effects, type, States, Level);
+    public UniqueChanges UniqueChangesOf(PreparedWrites effects) => UniqueChanges.Of(effects, type, States, Level);
 
     /// <summary>Gives a shared log the empty table of one more ring.</summary>
     public RecordTable AddRing(HostedRing ring)

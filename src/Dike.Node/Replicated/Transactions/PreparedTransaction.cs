@@ -11,7 +11,8 @@ namespace Dike.Node.Replicated;
 /// <param name="Address">Where its coordinator is, which may be this group.</param>
 /// <param name="Others">At the coordinator the parts of all other groups, in the order in which they are prepared; elsewhere empty.</param>
 /// <param name="Effects">What a commit does. Null at a coordinator that has committed, and keeps it until all others have.</param>
-internal sealed record PreparedTransaction(TransactionId Id, Slot Slot, CommandId CommandId, GroupAddress Address, ImmutableArray<TransactionPart> Others, TransactionEffects? Effects)
+internal sealed record PreparedTransaction(
+    TransactionId Id, Slot Slot, CommandId CommandId, GroupAddress Address, ImmutableArray<TransactionPart> Others, PreparedWrites? Effects)
 {
     public bool IsCoordinatedHere => !Others.IsEmpty;
 
@@ -34,7 +35,7 @@ internal sealed record PreparedTransaction(TransactionId Id, Slot Slot, CommandI
 /// <summary>All that the commands of a transaction have done in one group, held back.</summary>
 /// <param name="Changes">One per key, in ordinal order. These keys are locked.</param>
 /// <param name="Output">What they leave behind besides.</param>
-internal sealed record TransactionEffects(ImmutableArray<KeyChange> Changes, CommandOutput Output)
+internal sealed record PreparedWrites(ImmutableArray<KeyChange> Changes, CommandOutput Output)
 {
     /// <summary>The delegates that this very process is to run. Not replicated: they are in no snapshot, and gone after a restart.</summary>
     public ImmutableArray<ReplyWork> Replies { get; init; } = [];

@@ -286,7 +286,7 @@ internal static class TransactionCodec
         TransactionPart.ReadAll(ref reader),
         reader.Bool() ? ReadEffects(ref reader, type, migrate) : null);
 
-    private static TransactionEffects ReadEffects(ref WireReader reader, MachineType type, Func<string, byte[], byte[]>? migrate)
+    private static PreparedWrites ReadEffects(ref WireReader reader, MachineType type, Func<string, byte[], byte[]>? migrate)
     {
         var changes = new KeyChange[reader.Count(2 * sizeof(uint), TransactionStep.MaxCount)];
         List<string> forgotten = [];
@@ -298,7 +298,7 @@ internal static class TransactionCodec
             forgotten.AddRange(reader.Bool() ? [key] : []);
         }
 
-        return new TransactionEffects([.. changes], CommandOutput.Read(ref reader, [.. forgotten]));
+        return new PreparedWrites([.. changes], CommandOutput.Read(ref reader, [.. forgotten]));
     }
 
     private static object Import(MachineType type, string key, byte[] state) => type.TryImport(state, out object? machine, out Exception? failure)

@@ -43,7 +43,7 @@ internal sealed record UniqueChanges(ImmutableArray<UniqueValue> Gained, Immutab
     }
 
     /// <summary>What a commit would change. Call it only before that commit.</summary>
-    public static UniqueChanges Of(TransactionEffects effects, MachineType type, StateTable states, int level)
+    public static UniqueChanges Of(PreparedWrites effects, MachineType type, StateTable states, int level)
     {
         if (!type.HasUniqueRules)
         {

@@ -58,7 +58,7 @@ internal sealed class WaitingPlaces(MachineType from, MachineType to, (int From,
     private OutboxItem Item(WorkKind kind, string method, byte[] value) => new(kind, "k", TagOf(method), value) { PeerRing = "sender" };
 
     private PreparedTransaction Prepared(byte[] value) =>
-        new(new(2, 1, 1), Slot.First, default, new("M", "M", "k"), [], new TransactionEffects([], new CommandOutput([], [Timer(value)], [])));
+        new(new(2, 1, 1), Slot.First, default, new("M", "M", "k"), [], new PreparedWrites([], new CommandOutput([], [Timer(value)], [])));
 
     private byte[] ThroughOutbox(OutboxItem item) => Switch(table => table.Outbox.Append(item)).Outbox.ToArray().Single().Arguments.ToArray();
 

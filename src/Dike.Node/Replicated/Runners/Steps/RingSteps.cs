@@ -8,10 +8,13 @@ using Dike.Wire;
 namespace Dike.Node.Replicated;
 
 /// <summary>
-/// One ring's share of a <see cref="StepRunner"/>'s work. It runs commands in place, so that queries, look-ups and claims see their changes, and
-/// keeps what each key was before. Empty between entries.
+/// Runs several commands of one ring within an entry, each on what the earlier ones have left. Those of a <see cref="StepRunner"/> run in place,
+/// so that queries, look-ups and claims see their changes, and it keeps what each key was before. Empty between entries.
 /// </summary>
-internal sealed class RingSteps(AppliedRing applier, CommandRunner runner)
+/// <param name="applier">The ring.</param>
+/// <param name="runner">Runs each command under the ring's rules.</param>
+/// <param name="part">Takes the writes of a transaction's part, which a later entry commits. Null for steps in place.</param>
+internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartWrites? part = null)
 {
     /// <summary>One large procedure must not hold memory for good, or make each later one clear a large table.</summary>
     private const int KeptKeys = 256;
@@ -19,7 +22,7 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner)
 
     private readonly MachineType _type = applier.Type;
     private readonly StateTable _states = applier.States;
-    private readonly ChangeLog? _log = applier.Type.HasStateCollections ? new() : null;
+    private ChangeLog? _log = applier.Type.HasStateCollections ? new() : null;
     private Dictionary<string, int> _places = new(StringComparer.Ordinal);
     private List<KeyUndo> _undos = [];
     private ArrayBufferWriter<byte> _saved = new();
@@ -39,7 +42,12 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner)
         private set
         {
             field = value;
-            applier.Expiry?.IsWriting = value;
+
+            // A part may begin and end between two steps in place, and reads no expiry itself.
+            if (part is null)
+            {
+                applier.Expiry?.IsWriting = value;
+            }
         }
     }
 
@@ -80,31 +88,31 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner)
     /// <param name="number">Its place among the commands of the slot, from which its random numbers follow.</param>
     public CommandOutcome Run(in LogEntry entry, HeldCommand? held, int number)
     {
-        Occasion at = _at.OfStep(number, _timersSet);
+        // The timers that a part has cancelled again do not count against the limit. Those of steps in place do.
+        Occasion at = _at.OfStep(number, part?.Output.Timers.Length ?? _timersSet);
+        CommandOutcome outcome = part is null ? RunInPlace(entry, held, at) : RunForPart(part, entry, held, at);
+        return outcome.Result.KeepsChanges ? Follow(entry, outcome, runner.Handler.Context) : outcome;
+    }
+
+    /// <summary>Makes a command that has run alone the first step, without its handler.</summary>
+    public CommandOutcome Redo(in LogEntry entry, UnclaimedRun run)
+    {
+        Invariant.Require(part is null && _undos.Count == 0, $"the command of slot {_at.Slot} follows {_undos.Count} changes");
+        ref KeyUndo undo = ref UndoOf(entry.Key, out _);
         ref KeptMachine kept = ref _states.At(entry.Key);
-        CommandContext? context;
-        CommandOutcome outcome = Unsafe.IsNullRef(ref kept)
-            ? RunOnNew(entry, held, at, out context)
-            : RunOnExisting(ref kept, entry, held, at, out context);
-        if (!outcome.Result.KeepsChanges)
+        if (Unsafe.IsNullRef(ref kept))
         {
-            return outcome;
+            _states.Put(entry.Key, run.Kept);
+            return Follow(entry, run.Outcome, run.Context);
         }
 
-        if (_type.HasUniqueRules)
-        {
-            FollowUniqueValues(entry);
-        }
-
-        var output = CommandOutput.Of(context, _type.Contract.Scope, _at, _timersSet);
-        runner.Handler.Owed.NoteUncommitted(applier.Transactions.PlaceOf(entry.Key), output);
-        _timersSet += context?.Timers.Count ?? 0;
-        foreach ((CommandId answered, _) in output.Answers)
-        {
-            runner.Handler.Tickets.Promised.Add(answered);
-        }
-
-        return outcome with { Output = output };
+        BeforeChange(entry.Key, ref kept);
+        Remember(ref undo, kept);
+        run.Changes?.Redo();
+        _log = run.Changes;
+        kept = run.Kept;
+        _states.NoteChange(ref kept, entry.Arguments.Length);
+        return Follow(entry, run.Outcome, run.Context);
     }
 
     public StoredResult Query(uint method, string key, ReadOnlySpan<byte> arguments) =>
@@ -129,6 +137,7 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner)
     /// <exception cref="GroupHaltedException">A state cannot be imported again.</exception>
     public void Undo()
     {
+        Invariant.Require(part is null, $"the part of slot {_at.Slot} has changed no key");
         _log?.Undo();
         foreach (ref readonly KeyUndo undo in Changed)
         {
@@ -156,6 +165,7 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner)
         }
 
         IsWriting = false;
+        part?.RollBack();
         _log?.Clear();
         _gainers = null;
         foreach (ref readonly KeyUndo undo in Changed)
@@ -176,65 +186,22 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner)
         }
     }
 
-    private CommandOutcome RunOnNew(in LogEntry entry, HeldCommand? held, in Occasion at, out CommandContext? context)
+    private CommandOutcome RunInPlace(in LogEntry entry, HeldCommand? held, in Occasion at)
     {
-        context = null;
-        bool needsKey = _type.Contract.NeedsKey(entry.Method);
-        if (needsKey && !runner.Erasure.TriesMissing(entry.Key))
+        ref KeptMachine kept = ref _states.At(entry.Key);
+        if (Unsafe.IsNullRef(ref kept))
         {
-            return new CommandOutcome(StoredResult.NotFound(at.Slot));
+            return RunOnNew(entry, held, at);
         }
 
-        if (!_states.TryCreate(out object? machine, out Exception? failure))
-        {
-            return new CommandOutcome(needsKey ? StoredResult.NotFound(at.Slot) : StoredResult.Failed(at.Slot, failure));
-        }
-
-        var kept = new KeptMachine(machine);
-        CommandOutcome outcome = runner.RunStep(ref kept, entry, held, at, _log, usesProof: false, out context);
-        if (needsKey && !runner.Erasure.KeepOnlyErasure(context, outcome.Result, entry.Method))
-        {
-            runner.Handler.DropLog();
-            return new CommandOutcome(StoredResult.NotFound(at.Slot));
-        }
-
-        if (!outcome.Result.KeepsChanges)
-        {
-            return outcome;
-        }
-
-        UndoOf(entry.Key, out _).IsRestored = true;
-        if (context is { IsForgotten: true })
-        {
-            return outcome;
-        }
-
-        if (IsLate(held) && runner.Erasure.WasErased(entry.Key))
-        {
-            return new CommandOutcome(ErasureGuard.LateMessage(at.Slot));
-        }
-
-        _states.Put(entry.Key, kept);
-        return outcome;
-    }
-
-    /// <summary>Whether no client has sent the command now. A timer's own key has a state, but its procedure can reach any key.</summary>
-    private bool IsLate(HeldCommand? held) => held is OutboxItem or HeldStep { Procedure: OutboxItem }
-        || (held is HeldStep && applier.Tables.Level >= FeatureLevels.ErasureInProcedures);
-
-    private CommandOutcome RunOnExisting(ref KeptMachine kept, in LogEntry entry, HeldCommand? held, in Occasion at, out CommandContext? context)
-    {
-        context = null;
-        _states.BeforeChange(entry.Key, ref kept);
-        _states.Live.Runs?.Remove(entry.Key);
-        UndoPoints.Detach(ref kept);
+        BeforeChange(entry.Key, ref kept);
         if (Prepare(ref kept, entry) is { } failure)
         {
             return new CommandOutcome(StoredResult.Failed(at.Slot, failure));
         }
 
-        CommandOutcome outcome = runner.RunStep(ref kept, entry, held, at, _log, usesProof: true, out context);
-        if (outcome.Result.KeepsChanges && context is { IsForgotten: true })
+        CommandOutcome outcome = runner.RunStep(ref kept, entry, held, at, RunKind.Step, _log);
+        if (outcome.Result.KeepsChanges && runner.Handler.IsForgotten)
         {
             _states.Drop(entry.Key);
         }
@@ -244,6 +211,69 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner)
         }
 
         return outcome;
+    }
+
+    private CommandOutcome RunOnNew(in LogEntry entry, HeldCommand? held, in Occasion at)
+    {
+        KeptMachine kept = default;
+        CommandOutcome outcome = runner.RunStep(ref kept, entry, held, at, RunKind.Step, _log);
+        if (!outcome.Result.KeepsChanges)
+        {
+            return outcome;
+        }
+
+        UndoOf(entry.Key, out _).IsRestored = true;
+        if (!runner.Handler.IsForgotten)
+        {
+            _states.Put(entry.Key, kept);
+        }
+
+        return outcome;
+    }
+
+    private CommandOutcome RunForPart(PartWrites writes, in LogEntry entry, HeldCommand? held, in Occasion at)
+    {
+        if (writes.Open(entry.Key, out KeyChange change) is { } failure)
+        {
+            return new CommandOutcome(StoredResult.Failed(at.Slot, failure));
+        }
+
+        KeptMachine kept = change.Machine is null ? default : new KeptMachine(change.Machine);
+        CommandOutcome outcome = runner.RunStep(ref kept, entry, held, at, RunKind.Part, change.Pending?.Log);
+        if (outcome.Result.KeepsChanges)
+        {
+            UndoOf(entry.Key, out _);
+            writes.Put(runner.Handler.IsForgotten ? change with { Machine = null, Pending = null } : change with { Machine = kept.Machine });
+        }
+
+        return outcome;
+    }
+
+    /// <summary>Lets the later steps see what one that has succeeded leaves besides its state.</summary>
+    private CommandOutcome Follow(in LogEntry entry, in CommandOutcome outcome, CommandContext? context)
+    {
+        if (_type.HasUniqueRules && part is null)
+        {
+            FollowUniqueValues(entry);
+        }
+
+        var output = CommandOutput.Of(context, _type.Contract.Scope, _at, _timersSet);
+        part?.Add(output);
+        runner.Handler.Owed.NoteUncommitted(applier.Transactions.PlaceOf(entry.Key), output);
+        _timersSet += context?.Timers.Count ?? 0;
+        foreach ((CommandId answered, _) in output.Answers)
+        {
+            runner.Handler.Tickets.Promised.Add(answered);
+        }
+
+        return outcome with { Output = output };
+    }
+
+    private void BeforeChange(string key, ref KeptMachine kept)
+    {
+        _states.BeforeChange(key, ref kept);
+        _states.Live.Runs?.Remove(key);
+        UndoPoints.Detach(ref kept);
     }
 
     /// <returns>Why the command must not run, or null.</returns>
@@ -271,13 +301,18 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner)
         return null;
     }
 
-    /// <summary>Takes the cheapest copy that the types of the state allow.</summary>
-    private Exception? Save(ref KeyUndo undo, ref KeptMachine kept)
+    private void Remember(ref KeyUndo undo, in KeptMachine kept)
     {
         undo.Existed = true;
         undo.Changed = kept.Changed;
         undo.Machine = kept.Machine;
         undo.UniqueMembers = _type.HasUniqueRules ? _type.ReadUniqueMembers(kept.Machine) : null;
+    }
+
+    /// <summary>Takes the cheapest copy that the types of the state allow.</summary>
+    private Exception? Save(ref KeyUndo undo, ref KeptMachine kept)
+    {
+        Remember(ref undo, kept);
         Exception? failure = null;
         if (_type.HasStateCollections)
         {

@@ -170,10 +170,11 @@ internal sealed class StepRunner(AppliedRing applier)
         return null;
     }
 
-    /// <summary>Runs the entry's own command. The caller commits its output, and starts its delegates.</summary>
-    public CommandOutcome RunOwn(RingSteps ring, in LogEntry entry, HeldCommand? held)
+    /// <summary>Makes the entry's own command the first step. The caller commits its output, and starts its delegates.</summary>
+    /// <remarks>It runs again only without <paramref name="unclaimed"/>: its state has failed the check, which a restored machine may pass.</remarks>
+    public CommandOutcome RunOwn(RingSteps ring, in LogEntry entry, HeldCommand? held, UnclaimedRun? unclaimed)
     {
-        CommandOutcome outcome = ring.Run(entry, held, number: 0);
+        CommandOutcome outcome = unclaimed is null ? ring.Run(entry, held, number: 0) : ring.Redo(entry, unclaimed);
         TakeLog(ring, entry.Method, entry.Key, outcome.Result);
         return outcome;
     }

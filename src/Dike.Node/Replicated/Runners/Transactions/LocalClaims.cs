@@ -32,13 +32,13 @@ internal static class LocalClaims
         return UniqueContract.ReadOwner(ref reader) is { } text ? ValueClaim.Parse(text) : null;
     }
 
-    /// <summary>Runs a command again whose first run was rolled back, because it gains a value.</summary>
+    /// <summary>Commits a command that was rolled back because it gains a value, together with its claims.</summary>
     /// <returns>Null if a claim must wait, so that the command must be prepared.</returns>
-    public static CommandOutcome? TryRun(in LogEntry entry, HeldCommand? held, in SystemContext context)
+    public static CommandOutcome? TryRun(in LogEntry entry, HeldCommand? held, UnclaimedRun? unclaimed, in SystemContext context)
     {
         StepRunner steps = context.AppliedRing.Commands.Steps;
         steps.Begin(entry, held, context);
-        CommandOutcome? outcome = steps.RunOwn(steps.Enter(context.AppliedRing)!, entry, held);
+        CommandOutcome? outcome = steps.RunOwn(steps.Enter(context.AppliedRing)!, entry, held, unclaimed);
         if (outcome.Value.Result.KeepsChanges && !steps.TryCommit())
         {
             outcome = steps is { Refusal: { } taken, NeedsClaimCalls: false } ? new CommandOutcome(taken with { Value = default }) : null;

@@ -104,11 +104,7 @@ internal static class SingleEntryCommits
         }
         catch (Exception error) when (HandlerFailure.IsOfTheProcess(error) && error is not GroupHaltedException)
         {
-            string name = ErrorText.StepName(ring.AppliedRing.Contract.Name, method.Name, step.Key);
-            throw new GroupHaltedException(
-                steps.Slot,
-                $"{error.GetType()} in {name}, as part of a transaction, is a failure of this process, not a result: {error.Message}",
-                error);
+            throw PartSteps.Halt(steps.Slot, ErrorText.StepName(ring.AppliedRing.Contract.Name, method.Name, step.Key), error);
         }
     }
 

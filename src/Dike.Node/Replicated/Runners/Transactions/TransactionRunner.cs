@@ -10,7 +10,7 @@ namespace Dike.Node.Replicated;
 /// <remarks>An abort leaves nothing at the coordinator: what it does not know counts as aborted (Mohan, Lindsay and Obermarck, "Transaction Management in the R* Distributed Database Management System", 1986).</remarks>
 internal sealed class TransactionRunner(AppliedRing applier, CommandRunner runner)
 {
-    private readonly PartRunner _parts = new(applier, runner);
+    private readonly PartSteps _parts = new(applier, runner);
 
     private TransactionTable Table => applier.Transactions;
 
@@ -146,7 +146,7 @@ internal sealed class TransactionRunner(AppliedRing applier, CommandRunner runne
     {
         var address = new GroupAddress(applier.Description.Ring, applier.Contract.Name, step.Key);
         var alone = new BeginTransaction([new TransactionPart(address, [step])]);
-        if (!_parts.TryRun(alone, context.At, id, applier.Holds(holder), out TransactionEffects? effects, out _, context.Outputs, stepNumber))
+        if (!_parts.TryRun(alone, context.At, id, applier.Holds(holder), out PreparedWrites? effects, out _, context.Outputs, stepNumber))
         {
             return false;
         }
@@ -158,12 +158,12 @@ internal sealed class TransactionRunner(AppliedRing applier, CommandRunner runne
     /// <summary>Prepares a command whose run in place was rolled back, because it gains a unique value.</summary>
     public StoredResult PrepareSingle(in LogEntry entry, HeldCommand? held, in SystemContext context)
     {
-        (StoredResult result, TransactionEffects? effects) = _parts.RunSingle(entry, held, context.At, context.Outputs);
+        (StoredResult result, PreparedWrites? effects) = _parts.RunSingle(entry, held, context.At, context.Outputs);
         return effects is null ? result : LocalCommits.Prepare(entry, result, effects, context.At, applier);
     }
 
     /// <summary>Nothing here can fail: the group has promised it with its vote.</summary>
-    public void Commit(TransactionEffects effects, List<AppliedCommand> applied, ApplyOutputs outputs)
+    public void Commit(PreparedWrites effects, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         applier.NoteLost(applier.Tables.UniqueChangesOf(effects).Lost);
         foreach (KeyChange change in effects.Changes)
@@ -185,11 +185,11 @@ internal sealed class TransactionRunner(AppliedRing applier, CommandRunner runne
     }
 
     /// <summary>Some of the values that a dropped part would have gained may be claimed.</summary>
-    public void Abort(TransactionEffects effects) => applier.NoteLost(applier.Tables.UniqueChangesOf(effects).Gained);
+    public void Abort(PreparedWrites effects) => applier.NoteLost(applier.Tables.UniqueChangesOf(effects).Gained);
 
-    private bool Gains(TransactionEffects effects) => !applier.Tables.UniqueChangesOf(effects).Gained.IsEmpty;
+    private bool Gains(PreparedWrites effects) => !applier.Tables.UniqueChangesOf(effects).Gained.IsEmpty;
 
-    private StoredResult VoteFor(TransactionEffects? effects, Slot slot)
+    private StoredResult VoteFor(PreparedWrites? effects, Slot slot)
     {
         ReadOnlyMemory<byte> values = effects?.Values ?? default;
         return effects is not null && Gains(effects) ? VoteCodec.YesIfClaimed(slot, values) : StoredResult.Done(slot, values);
@@ -197,7 +197,7 @@ internal sealed class TransactionRunner(AppliedRing applier, CommandRunner runne
 
     private StoredResult Begin(BeginTransaction begin, in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
-        if (!_parts.TryRun(begin, at, entry.CommandId, applier.Holds(entry.Holder), out TransactionEffects? effects,
+        if (!_parts.TryRun(begin, at, entry.CommandId, applier.Holds(entry.Holder), out PreparedWrites? effects,
             out StoredResult? refusal, outputs))
         {
             return refusal;
@@ -245,7 +245,7 @@ internal sealed class TransactionRunner(AppliedRing applier, CommandRunner runne
     private StoredResult Prepare(PreparePart part, in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         Table.Tombstones.Learn(part.DecidedBelow);
-        if (!_parts.TryRun(part, at, part.CommandId, applier.Holds(entry.Holder), out TransactionEffects? effects,
+        if (!_parts.TryRun(part, at, part.CommandId, applier.Holds(entry.Holder), out PreparedWrites? effects,
             out StoredResult? refusal, outputs))
         {
             // Asked again, it must not reject, and run the delegates of that, once more.
@@ -272,7 +272,7 @@ internal sealed class TransactionRunner(AppliedRing applier, CommandRunner runne
         {
             // What stays until Finish holds no lock. It only tells a coordinator that asks again of the commit and its values.
             Commit(effects, applied, outputs);
-            effects = new TransactionEffects([], CommandOutput.None) { Values = effects.Values };
+            effects = new PreparedWrites([], CommandOutput.None) { Values = effects.Values };
         }
 
         Table.Add(new PreparedTransaction(part.Id, at.Slot, part.CommandId, part.Coordinator, [], effects));
