@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Dike.Node;
 
 namespace Dike.Testing.Tests.Procedures;
 
@@ -53,9 +54,18 @@ public sealed class SignUpTests
 
     private static async Task<string> RefusalAsync(Task call) => (await Assert.ThrowsAsync<CommandRejectedException>(() => call)).RejectionCode;
 
-    private static Task<DikeTestCluster> StartAsync() => DikeTestCluster.StartAsync(
-        new DikeTestClusterOptions { Nodes = 1 }.Configure(node => node.Rehearse = false)
-            .AddRing<FieldsUser>().AddRing<ReplayUser>().AddRing<ExportUser>().AddRing<CollectionUser>());
+    private static async Task<DikeTestCluster> StartAsync()
+    {
+        DikeTestCluster cluster = await DikeTestCluster.StartAsync(
+            new DikeTestClusterOptions { Nodes = 1 }.Configure(node => node.Rehearse = false).AddUniqueValues(InOneLog)
+                .AddRing<FieldsUser>(InOneLog).AddRing<ReplayUser>(InOneLog).AddRing<ExportUser>(InOneLog).AddRing<CollectionUser>(InOneLog));
+
+        // Until the leaders' backfill has ended, a command is prepared.
+        await cluster.AdvanceTimeAsync(TimeSpan.FromSeconds(5));
+        return cluster;
+
+        static void InOneLog(StateMachineOptions ring) => ring.Partitions = 1;
+    }
 
     private static User UserOf(IDikeClient dike, string machine, string key) => machine switch
     {

@@ -9,52 +9,56 @@ internal sealed class PartWrites(MachineType type, RecordTable tables, CommandRu
     private readonly SortedList<string, KeyChange> _changes = new(StringComparer.Ordinal);
     private readonly List<PendingChanges> _pending = [];
 
+    // The key of the step that is under way.
+    private string _place = "";
+    private object? _machine;
+    private PendingChanges? _changed;
+
+    /// <summary>One for each key, in ordinal order.</summary>
+    public IList<KeyChange> Changes => _changes.Values;
+
     /// <summary>That of all steps so far.</summary>
     public CommandOutput Output { get; private set; } = CommandOutput.None;
 
     /// <summary>Finds what the next step of a key runs on: what an earlier step has left, or a copy of the key's machine.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="change">It has no machine if the key is missing.</param>
+    /// <param name="machine">Null if the key is missing.</param>
+    /// <param name="log">Takes the step's changes of state collections, or null.</param>
     /// <returns>Why the machine cannot be copied, or null.</returns>
-    public Exception? Open(string key, out KeyChange change)
+    public Exception? Open(string key, out object? machine, out ChangeLog? log)
     {
-        string place = tables.Transactions.PlaceOf(key);
-        KeyChange? earlier = _changes.GetValueOrDefault(place);
-        object? machine = earlier?.Machine;
+        _place = tables.Transactions.PlaceOf(key);
+        KeyChange? earlier = _changes.GetValueOrDefault(_place);
+        _changed = earlier?.Pending ?? BeginChanges();
+        log = _changed?.Log;
+        machine = earlier?.Machine;
         Exception? failure = null;
-        if (earlier is null && tables.States.Find(place) is { } original)
+        if (earlier is null && tables.States.Find(_place) is { } original)
         {
             runner.TryCopy(original, out machine, out failure);
         }
 
-        change = new KeyChange(place, machine, default) { Pending = earlier?.Pending ?? BeginChanges() };
         return failure;
     }
 
-    /// <summary>A step has succeeded.</summary>
-    public void Put(KeyChange change) => _changes[change.Key] = change;
+    /// <summary>The step has succeeded, and left this machine. Null if it has forgotten its key.</summary>
+    public void Put(object? machine) => _machine = machine;
 
     public void Add(CommandOutput output) => Output = Output.Then(output, tables.Timers.Calls);
 
-    /// <summary>Exports the state that a step has left, because a snapshot stores it.</summary>
+    /// <summary>Makes that machine a write of the part. It is exported, because a snapshot stores its bytes.</summary>
     /// <returns>Why that has failed, or null.</returns>
-    public Exception? Export(string key)
+    public Exception? Close()
     {
-        KeyChange change = _changes[tables.Transactions.PlaceOf(key)];
-        if (change is not { Machine: { } machine, Pending: null })
+        ReadOnlySpan<byte> state = [];
+        if (_machine is not null && _changed is null && !tables.States.TryExport(_machine, out state, out Exception? failure))
         {
-            return null;
+            return failure;
         }
 
-        if (tables.States.TryExport(machine, out ReadOnlySpan<byte> state, out Exception? failure))
-        {
-            Put(change with { State = state.ToArray() });
-        }
-
-        return failure;
+        _changes[_place] = new KeyChange(_place, _machine, state.ToArray()) { Pending = _machine is null ? null : _changed };
+        return null;
     }
-
-    public PreparedWrites ToPrepared() => new([.. _changes.Values], Output);
 
     /// <summary>Rolls back the state collections, which a copy shares with the key's machine, and forgets the part.</summary>
     public void RollBack()
@@ -62,6 +66,8 @@ internal sealed class PartWrites(MachineType type, RecordTable tables, CommandRu
         _pending.ForEach(static pending => pending.Log.Undo());
         _pending.Clear();
         _changes.Clear();
+        _machine = null;
+        _changed = null;
         Output = CommandOutput.None;
     }
 

@@ -233,17 +233,17 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
 
     private CommandOutcome RunForPart(PartWrites writes, in LogEntry entry, HeldCommand? held, in Occasion at)
     {
-        if (writes.Open(entry.Key, out KeyChange change) is { } failure)
+        if (writes.Open(entry.Key, out object? machine, out ChangeLog? log) is { } failure)
         {
             return new CommandOutcome(StoredResult.Failed(at.Slot, failure));
         }
 
-        KeptMachine kept = change.Machine is null ? default : new KeptMachine(change.Machine);
-        CommandOutcome outcome = runner.RunStep(ref kept, entry, held, at, RunKind.Part, change.Pending?.Log);
+        KeptMachine kept = machine is null ? default : new KeptMachine(machine);
+        CommandOutcome outcome = runner.RunStep(ref kept, entry, held, at, RunKind.Part, log);
         if (outcome.Result.KeepsChanges)
         {
             UndoOf(entry.Key, out _);
-            writes.Put(runner.Handler.IsForgotten ? change with { Machine = null, Pending = null } : change with { Machine = kept.Machine });
+            writes.Put(runner.Handler.IsForgotten ? null : kept.Machine);
         }
 
         return outcome;

@@ -89,7 +89,12 @@ internal sealed class PartSteps
         }
 
         writes = refusal is null
-            ? _writes.ToPrepared() with { Replies = [.. _replies], Logs = [.. _logs], Values = _values?.WrittenMemory ?? default }
+            ? new PreparedWrites([.. _writes.Changes], _writes.Output)
+            {
+                Replies = [.. _replies],
+                Logs = [.. _logs],
+                Values = _values?.WrittenMemory ?? default,
+            }
             : null;
         _steps.End();
         _replies.Clear();
@@ -131,7 +136,7 @@ internal sealed class PartSteps
         CommandOutcome outcome = _steps.Run(entry, _single?.Held, number);
         HandlerLog? log = _steps.TakeLog(step.Method, step.Key);
         StoredResult? refusal = TakeReply(step, outcome, outputs);
-        if (refusal is null && _writes.Export(step.Key) is { } failure)
+        if (refusal is null && _writes.Close() is { } failure)
         {
             refusal = StoredResult.Failed(Slot, failure);
         }
