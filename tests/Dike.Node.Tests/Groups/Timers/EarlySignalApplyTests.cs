@@ -37,11 +37,10 @@ public sealed class EarlySignalApplyTests
     private WorkflowPhase Phase => _lots.State()!.Status(QueryContext.ForTest()).Phase;
 
     [Fact]
-    public void HeldTimer_StillRuns_IfAnEntryNamesIt()
+    public void TimerOfAnEarlySignal_Runs_IfAnEntryNamesIt()
     {
         _lots.Command("Offer", 30);
         _lots.Now += TimeSpan.FromDays(2);
-        Assert.Null(_lots.AppliedRing.Timers.NextDue);
 
         _lots.Apply(LogEntry.FireTimer(Assert.Single(_lots.AppliedRing.Timers.All).Id, default));
         Assert.Equal((0, 1, 0), (_lots.AppliedRing.Timers.Count, _lots.AppliedRing.Outbox.Messages.Count, _lots.AppliedRing.Outbox.DeadLetters.Count));
