@@ -99,7 +99,8 @@ public sealed class UndoTests
             }
         }
 
-        Assert.Equal((twin.AppliedRing.Chain.Value, twin.AppliedRing.Timers.Count), (replica.AppliedRing.Chain.Value, replica.AppliedRing.Timers.Count));
+        Assert.Equal(
+            (twin.AppliedRing.Chain.Value, twin.AppliedRing.Timers.Count), (replica.AppliedRing.Chain.Value, replica.AppliedRing.Timers.Count));
 
         // Some ran again, and none more than once.
         Assert.InRange((int)probe.Create().GetType().GetField("Runs")!.GetValue(null)!, (2 * Commands) + 100, 3 * Commands);

@@ -20,7 +20,8 @@ public sealed class LocalFeed : IAsyncLifetime
     {
         // To compress DuckDB for all platforms would take longer than the rest.
         string platform = $"-p:SqlPlatform={SqlToolTests.Platform}";
-        await DotnetAsync(ThisBuild.Root, 0, "pack", "--no-build", "-c", ThisBuild.Configuration, "-o", Packages, platform);
+        string targets = $"-p:CustomAfterMicrosoftCommonTargets={Path.Combine(ThisBuild.Root, "tests/Dike.Packages.Tests/OnePlatform.targets")}";
+        await DotnetAsync(ThisBuild.Root, 0, "pack", "--no-build", "-c", ThisBuild.Configuration, "-o", Packages, platform, targets);
         string[] others = ThisBuild.PackageFolders.Split(';');
         await File.WriteAllTextAsync(Path.Combine(_root, "nuget.config"), $"""
             <configuration>

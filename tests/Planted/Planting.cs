@@ -17,7 +17,8 @@ internal static class Planting
             string file = Path.Combine(repository, inFile.Key);
             if (!File.Exists(file))
             {
-                throw new CatalogueException($"Bug '{inFile.First().Bug.Id}': there is no file {inFile.Key} below {repository}. Update the catalogue.");
+                throw new CatalogueException(
+                    $"Bug '{inFile.First().Bug.Id}': there is no file {inFile.Key} below {repository}. Update the catalogue.");
             }
 
             yield return (inFile.Key, Plant(File.ReadAllText(file), [.. inFile]));

@@ -26,7 +26,7 @@ public sealed class CommandRunnerTests
         var kept = new KeptMachine(new Rows());
         var entry = LogEntry.Command(new Caller(1, 1).Command(type.Contract.Methods[0].Tag, 0), default);
 
-        CommandOutcome outcome = runner.RunStep(ref kept, entry, null, default(Occasion) with { Slot = Slot.First }, RunKind.Part, log: null);
+        CommandOutcome outcome = runner.RunStep(ref kept, entry, null, default(ApplyContext) with { Slot = Slot.First }, RunKind.Part, log: null);
 
         Assert.Equal((CallStatus.Failed, typeof(InvalidOperationException).FullName), (outcome.Result.Status, outcome.Result.Code));
     }

@@ -253,7 +253,8 @@ public sealed class AskTests
     /// <summary>Only after the replies of the first ring, which have no order with those of another.</summary>
     private static async Task CreateLaterAsync(DeployScript run)
     {
-        await run.Cluster.UntilAsync("replies", () => run.Cluster.Replicas.All(one => one.Machine != nameof(Shelf) || !one.AppliedRing.Outbox.HasWork));
+        await run.Cluster.UntilAsync(
+            "replies", () => run.Cluster.Replicas.All(one => one.Machine != nameof(Shelf) || !one.AppliedRing.Outbox.HasWork));
         await run.Client.Admin.CreateRingAsync(nameof(Shelf), 1, 1, "later");
     }
 

@@ -38,7 +38,8 @@ public sealed partial class SimulateReportTests
         long seed = long.Parse(FailedSeed().Match(lines[0]).Groups[1].Value, CultureInfo.InvariantCulture);
         Assert.Equal("  Agreement: slot 5 differs", lines[1]);
         Assert.Contains(
-            $"replay: dotnet run --project tests/Dike.Simulator -- --from {seed} --seeds 1 --nodes 5 --profile storage --without bit-rot,full-disk", lines);
+            $"replay: dotnet run --project tests/Dike.Simulator -- --from {seed} --seeds 1 --nodes 5 --profile storage --without bit-rot,full-disk",
+            lines);
         Assert.Contains(lines, line => line.StartsWith("shrunk: dotnet run", StringComparison.Ordinal) && ShrunkPlan().IsMatch(line));
         string trace = await File.ReadAllTextAsync(cli.PathOf($"dike-simulate-{seed}.trace"), TestContext.Current.CancellationToken);
         Assert.EndsWith("begins with 1 faults\nends\n", trace, StringComparison.Ordinal);
@@ -95,7 +96,8 @@ public sealed partial class SimulateReportTests
     [Fact]
     public async Task RunAsync_TooManyInvalid_SaysWhyAndFails()
     {
-        using var cli = new RecordedSimulator((plan, _) => FakeRuns.Clean(plan) with { Invalid = plan.Seed <= 3 ? $"only {plan.Seed} of 100 commands" : null });
+        using var cli = new RecordedSimulator(
+            (plan, _) => FakeRuns.Clean(plan) with { Invalid = plan.Seed <= 3 ? $"only {plan.Seed} of 100 commands" : null });
 
         int code = await cli.RunAsync("--seeds", "10");
 
@@ -111,7 +113,8 @@ public sealed partial class SimulateReportTests
     [InlineData("--without loss", ExitCode.Done)]
     public async Task RunAsync_NoSeedPassesARareBranch_FailsWhereSeedsDrawFromAllThereIs(string limits, int expected)
     {
-        using var cli = new RecordedSimulator((plan, _) => FakeRuns.Clean(plan) with { RareBranches = default(RareBranches).With(RareBranch.DoubtEnds) });
+        using var cli = new RecordedSimulator(
+            (plan, _) => FakeRuns.Clean(plan) with { RareBranches = default(RareBranches).With(RareBranch.DoubtEnds) });
 
         int code = await cli.RunAsync(["--seeds", "2000", .. limits.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
 
@@ -200,7 +203,8 @@ public sealed partial class SimulateReportTests
         try
         {
             CultureInfo.CurrentCulture = new CultureInfo("de-DE");
-            using var cli = new RecordedSimulator((plan, _) => FakeRuns.Clean(plan) with { VirtualMs = 1_800_000, RareBranches = FakeRuns.AllBranches });
+            using var cli = new RecordedSimulator(
+                (plan, _) => FakeRuns.Clean(plan) with { VirtualMs = 1_800_000, RareBranches = FakeRuns.AllBranches });
 
             Assert.Equal(ExitCode.Done, await cli.RunAsync("--seeds", "1", "--json"));
 

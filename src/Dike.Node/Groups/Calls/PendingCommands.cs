@@ -48,8 +48,8 @@ internal sealed class PendingCommand(Call call, long number, long deadlineMs, Co
 internal readonly record struct Unproposed(PendingCommand Pending, bool IsExpired);
 
 /// <summary>
-/// The commands that wait on this node, by id: a retry of one that waits joins it and costs nothing. Owned by the <see cref="RingCore"/>; nothing of it is
-/// replicated, and losing it loses only the waiting.
+/// The commands that wait on this node, by id: a retry of one that waits joins it and costs nothing. Owned by the <see cref="RingCore"/>; nothing of
+/// it is replicated, and losing it loses only the waiting.
 /// </summary>
 internal sealed class PendingCommands(GroupOptions options, InFlightBudget node)
 {

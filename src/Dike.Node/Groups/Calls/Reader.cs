@@ -7,7 +7,8 @@ namespace Dike.Node.Groups;
 
 /// <summary>
 /// Answers queries from the applied state. A linearizable one waits until the replica has confirmed a slot through which it must see, and until that slot is applied;
-/// so it reflects every command acknowledged before it came, and a leader that was replaced without knowing answers none. Called by the <see cref="RingCore"/>.
+/// so it reflects every command acknowledged before it came, and a leader that was replaced without knowing answers none. Called by the
+/// <see cref="RingCore"/>.
 /// </summary>
 internal sealed class Reader(Replica replica, AppliedRing applier, Leadership leadership, GroupClock clock)
 {

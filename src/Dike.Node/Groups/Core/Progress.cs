@@ -7,8 +7,8 @@ using Dike.Paxos;
 namespace Dike.Node.Groups;
 
 /// <summary>
-/// What follows from a step of the replica, in the one order that is right: apply, answer, leadership, snapshots, reads. Called by the <see cref="LogCore"/> after every
-/// input; owns nothing but what it is doing.
+/// What follows from a step of the replica, in the one order that is right: apply, answer, leadership, snapshots, reads. Called by the
+/// <see cref="LogCore"/> after every input; owns nothing but what it is doing.
 /// </summary>
 internal sealed class Progress(
     Replica replica, ApplyLoop loop, GroupMembers members, Leadership leadership, GroupSnapshots snapshots, List<RingCore> rings)
@@ -58,7 +58,8 @@ internal sealed class Progress(
             return;
         }
 
-        Invariant.Require(loop.AppliedRing.Applied == replica.Decided || !loop.IsCurrent, $"applied {loop.AppliedRing.Applied}, decided {replica.Decided}");
+        Invariant.Require(
+            loop.AppliedRing.Applied == replica.Decided || !loop.IsCurrent, $"applied {loop.AppliedRing.Applied}, decided {replica.Decided}");
         FollowLeadership(outputs);
         if (loop.AwaitsDisk && leadership.HasCaughtUp(loop.AppliedRing.Applied))
         {

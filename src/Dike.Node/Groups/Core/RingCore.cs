@@ -120,7 +120,9 @@ internal sealed class RingCore
 
     /// <summary>The log time at which the next timer or timeout of a request is due, or null.</summary>
     public long? NextTimerDue =>
-        AppliedRing.Outbox.Waits.Index?.Next is { } wait ? Math.Min(wait.Due, AppliedRing.Timers.NextDue ?? long.MaxValue) : AppliedRing.Timers.NextDue;
+        AppliedRing.Outbox.Waits.Index?.Next is { } wait
+            ? Math.Min(wait.Due, AppliedRing.Timers.NextDue ?? long.MaxValue)
+            : AppliedRing.Timers.NextDue;
 
     /// <summary>Whether a transaction is prepared here, or a command waits for a lock.</summary>
     public bool HasOpenTransactions => !AppliedRing.Transactions.IsIdle;

@@ -141,7 +141,8 @@ internal sealed class SkipPoll(Replica replica, ApplyLoop loop, Proposer propose
     {
         IsAgreed |= !Silent.Any();
         Slot slot = _question!.Slot;
-        Invariant.Require(slot > loop.AppliedRing.Applied || loop.AppliedRing.Skipped.Contains(slot) || replica.Snapshot?.Slot >= slot, $"held slot {slot}");
+        Invariant.Require(
+            slot > loop.AppliedRing.Applied || loop.AppliedRing.Skipped.Contains(slot) || replica.Snapshot?.Slot >= slot, $"held slot {slot}");
 
         // A proposal is lost during a hand-over, so it is repeated whenever none is under way.
         if (IsAgreed && slot > loop.AppliedRing.Applied && (!replica.IsLeader || replica.Last == replica.Decided))

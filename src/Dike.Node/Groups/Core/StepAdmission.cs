@@ -11,7 +11,8 @@ internal sealed class StepAdmission(List<RingCore> rings)
     /// <summary>Refuses a procedure that a ring it can reach would refuse.</summary>
     public CallResult? RefuseProcedure(in IncomingCall call)
     {
-        if (call.Command is not null || call.AppliedRing.Contract.FindProcedure(call.Call.Method) is not { } procedure || call.IsRepeatAt(call.LogTime))
+        if (call.Command is not null || call.AppliedRing.Contract.FindProcedure(call.Call.Method) is not { } procedure
+            || call.IsRepeatAt(call.LogTime))
         {
             return null;
         }
@@ -50,7 +51,8 @@ internal sealed class StepAdmission(List<RingCore> rings)
 
         for (int part = 1; part < begin.Parts.Length; part++)
         {
-            if (Find(SingleEntryCommits.FindRing(call.AppliedRing, begin.Parts[part].Address)) is not { } ring || !Admits(ring, begin.Parts[part], call))
+            if (Find(SingleEntryCommits.FindRing(call.AppliedRing, begin.Parts[part].Address)) is not { } ring
+                || !Admits(ring, begin.Parts[part], call))
             {
                 return false;
             }
@@ -90,7 +92,9 @@ internal sealed class StepAdmission(List<RingCore> rings)
             return ProcedureResults.NotJoined(machine.Name);
         }
 
-        RingCore? registry = machine.UniqueRules.Length > 0 ? rings.Find(static one => one.AppliedRing.Description.Ring == UniqueContract.Name) : null;
+        RingCore? registry = machine.UniqueRules.Length > 0
+            ? rings.Find(static one => one.AppliedRing.Description.Ring == UniqueContract.Name)
+            : null;
         return (ring.AppliedRing.IsClosed ? ring : registry) is { AppliedRing.IsClosed: true } closed ? ProcedureResults.Closed(closed.AppliedRing)
             : IsLeaving(ring) ? $"its procedure uses the ring '{ring.AppliedRing.Description.Ring}', which is being deleted"
             : null;

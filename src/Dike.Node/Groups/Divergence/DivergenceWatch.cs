@@ -8,7 +8,8 @@ namespace Dike.Node.Groups.Divergence;
 
 /// <summary>
 /// Compares what the log came to on the members of a group, checkpoint by checkpoint. Replicas that applied the same slots must agree; where they do not, a handler,
-/// a runtime or the hardware is not deterministic, and nothing that a replica of the minority says can be trusted. Owned by the <see cref="LogCore"/>.
+/// a runtime or the hardware is not deterministic, and nothing that a replica of the minority says can be trusted. Owned by the
+/// <see cref="LogCore"/>.
 /// </summary>
 /// <remarks>
 /// While members differ and no majority is known to agree, the difference is open. It does not stay so: who is silent is asked, the leader has a state check decided, at whose

@@ -69,8 +69,8 @@ internal sealed class GroupOutputs : ApplyOutputs
     public List<(ReplicaId To, GroupMessage Message)> GroupSends { get; }
 
     /// <summary>
-    /// Marks to make durable, in this order, each replacing the one before; <see cref="ApplyMark.None"/> removes it. <see cref="LogCore.MarkDurable"/> is told of every
-    /// other. A stop of the node, clean or not, leaves the last one where it is.
+    /// Marks to make durable, in this order, each replacing the one before; <see cref="ApplyMark.None"/> removes it.
+    /// <see cref="LogCore.MarkDurable"/> is told of every other. A stop of the node, clean or not, leaves the last one where it is.
     /// </summary>
     public List<ApplyMark> Marks { get; } = [];
 

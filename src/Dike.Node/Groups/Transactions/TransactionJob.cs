@@ -6,7 +6,8 @@ using Dike.Wire;
 namespace Dike.Node.Groups.Transactions;
 
 /// <summary>Gathers votes, logs and sends decisions, asks silent coordinators, and lets commands out of the lock queue.</summary>
-internal sealed class TransactionJob(Replica replica, AppliedRing applier, Proposer proposer, PendingCommands commands, GroupOptions options) : LeaderJob
+internal sealed class TransactionJob(Replica replica, AppliedRing applier, Proposer proposer, PendingCommands commands, GroupOptions options)
+    : LeaderJob
 {
     /// <summary>How long a participant waits before it asks its coordinator, and a coordinator before it tells a decision again.</summary>
     public const int PatienceMs = 1_000;

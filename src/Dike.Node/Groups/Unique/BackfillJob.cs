@@ -52,7 +52,8 @@ internal sealed class BackfillJob(Replica replica, AppliedRing applier, Proposer
         if (term.Pass is { } pass && term.NowMs - pass.SinceMs >= QuietMs)
         {
             return FormattableString.Invariant($"It is claiming the values of '{pass.Rule.Name}', and partition {AppliedRing.Description.Partition} ")
-                + FormattableString.Invariant($"has done {pass.Values} for {AppliedRing.States.Count} keys. Look-ups and new values wait until then. ")
+                + FormattableString.Invariant($"has done {pass.Values} for {AppliedRing.States.Count} keys. ")
+                + "Look-ups and new values wait until then. "
                 + (pass.Registry == 0 ? $"It needs the ring {UniqueContract.Name}, which is created once every node runs this build." : pass.Error);
         }
 
@@ -173,8 +174,11 @@ internal sealed class BackfillJob(Replica replica, AppliedRing applier, Proposer
 
         // A part that another build or level has prepared may still commit a value without a claim.
         bool awaitsParts = pass.After.Length == 0
-            && AppliedRing.Transactions.Prepared.Any(one => one.Slot <= pass.WidensAfter || (one.IsInDoubt && one.Slot < AppliedRing.Tables.Revision.Since));
-        return registry == 0 || awaitsParts || term.NowMs < pass.DueMs ? null : new(AppliedRing.Description, AppliedRing.Contract.Name, rule, pass.After);
+            && AppliedRing.Transactions.Prepared.Any(
+                one => one.Slot <= pass.WidensAfter || (one.IsInDoubt && one.Slot < AppliedRing.Tables.Revision.Since));
+        return registry == 0 || awaitsParts || term.NowMs < pass.DueMs
+            ? null
+            : new(AppliedRing.Description, AppliedRing.Contract.Name, rule, pass.After);
     }
 
     private AuditCall? NextAudit(Term term)
@@ -189,7 +193,9 @@ internal sealed class BackfillJob(Replica replica, AppliedRing applier, Proposer
             term.Audited.Clear();
         }
 
-        return Array.Find(Rules, rule => IsToAudit(rule, term)) is { } next ? new AuditCall(AppliedRing.Description, AppliedRing.Contract.Name, next) : null;
+        return Array.Find(Rules, rule => IsToAudit(rule, term)) is { } next
+            ? new AuditCall(AppliedRing.Description, AppliedRing.Contract.Name, next)
+            : null;
     }
 
     private bool HasDuplicates(UniqueRule rule) => AppliedRing.Tables.ClaimedRules.GetValueOrDefault(rule.Id) is { HasDuplicates: true };

@@ -55,7 +55,7 @@ internal sealed class Rehearsal
     /// <param name="context">Its context, if it has used one.</param>
     /// <param name="at">Where in the log it ran.</param>
     /// <param name="machine">The live machine after the command.</param>
-    public string? FindDifference(StoredResult result, CommandContext? context, in Occasion at, object machine)
+    public string? FindDifference(StoredResult result, CommandContext? context, in ApplyContext at, object machine)
     {
         if (_failure is not null || _result is null)
         {

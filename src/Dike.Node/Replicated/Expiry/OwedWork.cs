@@ -46,7 +46,7 @@ internal sealed class OwedWork(RecordTable tables)
     /// <param name="context">Its context.</param>
     /// <param name="at">Where in the log it runs.</param>
     /// <exception cref="DeletionRefusedException">It would drop work, and has not said that it means to.</exception>
-    public void Check(object? machine, uint command, CommandContext context, in Occasion at)
+    public void Check(object? machine, uint command, CommandContext context, in ApplyContext at)
     {
         // The timers and effects of a partition's one state outlive it.
         if (!IsActive || tables.Contract.Scope != StateScope.Key || context.ExpiryProbe is not null)
@@ -77,7 +77,7 @@ internal sealed class OwedWork(RecordTable tables)
         }
     }
 
-    private IEnumerable<string> NameWork(uint command, CommandContext context, in Occasion at)
+    private IEnumerable<string> NameWork(uint command, CommandContext context, in ApplyContext at)
     {
         var work = new KeyBacklog([.. tables.Timers.Of(context.Key)], [.. tables.Outbox.OwnedBy(context.Key)], tables.Timers.Calls);
         foreach (CommandOutput earlier in _uncommitted.GetValueOrDefault(context.Key) ?? [])

@@ -35,7 +35,7 @@ internal sealed class HandlerInvoker
     private readonly Func<CommandContext> _makeContext;
     private string _key = "";
     private CommandId _commandId;
-    private Occasion _at;
+    private ApplyContext _at;
     private HeldCommand? _held;
 
     // Set while a handler runs.
@@ -84,7 +84,7 @@ internal sealed class HandlerInvoker
     /// <summary>The key of the command that is under way.</summary>
     public string Key => _key;
 
-    public ref readonly Occasion At => ref _at;
+    public ref readonly ApplyContext At => ref _at;
 
     /// <summary>Null for a command of its own entry.</summary>
     public HeldCommand? Held => _held;
@@ -100,7 +100,7 @@ internal sealed class HandlerInvoker
 
     /// <returns>The cheapest rollback that the types of the state, or a proof, allow for the command.</returns>
     /// <exception cref="GroupHaltedException">This build cannot run it.</exception>
-    public UndoKind Begin(in LogEntry entry, HeldCommand? held, in Occasion at, bool isStep = false)
+    public UndoKind Begin(in LogEntry entry, HeldCommand? held, in ApplyContext at, bool isStep = false)
     {
         if (!_type.TryFindCommand(entry.Method, out UndoKind way))
         {
@@ -195,7 +195,7 @@ internal sealed class HandlerInvoker
     }
 
     /// <summary>Runs a query for a procedure. A failure of the process is left to the caller, because the answer may be replicated.</summary>
-    public StoredResult QueryStep(uint method, string key, ReadOnlySpan<byte> arguments, in Occasion at, bool isExpired)
+    public StoredResult QueryStep(uint method, string key, ReadOnlySpan<byte> arguments, in ApplyContext at, bool isExpired)
     {
         BeginQuery(method, key, at.Slot, at.LogTime);
         _isStep = true;

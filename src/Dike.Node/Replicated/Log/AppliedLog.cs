@@ -225,13 +225,13 @@ internal sealed class AppliedLog : LogProgress
 
             // Nothing may keep a prepared transaction from setting its timers, so they count from its vote on.
             BatchHeader header = decoded.Header with { MaxTimers = decoded.Header.MaxTimers - ring.Transactions.Timers };
-            ApplyEntry(ring, in decoded.Entries.AsSpan()[index], new Occasion(header, version, slot, LogTime), applied, outputs);
+            ApplyEntry(ring, in decoded.Entries.AsSpan()[index], new ApplyContext(header, version, slot, LogTime), applied, outputs);
         }
 
         StalledReason ??= ring.Version.StalledReason;
     }
 
-    private void ApplyEntry(AppliedRing ring, in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    private void ApplyEntry(AppliedRing ring, in LogEntry entry, in ApplyContext at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         // The level may have risen inside the batch.
         using CultureScope culture = ring.States.EnterCulture();

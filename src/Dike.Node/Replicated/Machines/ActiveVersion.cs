@@ -4,7 +4,8 @@ namespace Dike.Node.Replicated;
 
 /// <summary>
 /// The machine version under which a group's slots are applied: replicated state, raised by the log alone and never lowered. A build that lacks the active version
-/// must not guess what its commands do, so it stops applying, says what it needs, and stays so until another build is started. Owned by the <see cref="AppliedRing"/>.
+/// must not guess what its commands do, so it stops applying, says what it needs, and stays so until another build is started. Owned by the
+/// <see cref="AppliedRing"/>.
 /// </summary>
 internal sealed class ActiveVersion(MachineContract contract)
 {

@@ -22,13 +22,14 @@ internal sealed record CommandOutput(
     /// <param name="scope">The machine's scope. Only the timers of a key go with its state.</param>
     /// <param name="at">Where in the log it ran.</param>
     /// <param name="firstTimer">How many timers earlier commands of the slot have set.</param>
-    public static CommandOutput Of(CommandContext? context, StateScope scope, in Occasion at, int firstTimer = 0) =>
+    public static CommandOutput Of(CommandContext? context, StateScope scope, in ApplyContext at, int firstTimer = 0) =>
         context is null or { IsForgotten: false, Timers.Count: 0, Completions.Count: 0, Requests.Count: 0, DeadLetters.Count: 0 }
             ? None
             : Collect(context, context.IsForgotten && scope == StateScope.Key, at, firstTimer);
 
     /// <summary>What a command that deletes its key would leave if the key stayed.</summary>
-    public static CommandOutput WithoutDeletion(CommandContext context, in Occasion at) => Collect(context, dropsTimers: false, at, firstTimer: 0);
+    public static CommandOutput WithoutDeletion(CommandContext context, in ApplyContext at) =>
+        Collect(context, dropsTimers: false, at, firstTimer: 0);
 
     /// <summary>Reads what <see cref="Write"/> wrote.</summary>
     /// <exception cref="InvalidFrameException">The bytes are no output.</exception>
@@ -91,7 +92,7 @@ internal sealed record CommandOutput(
     }
 
     // A separate method, or every command would allocate the closure.
-    private static CommandOutput Collect(CommandContext context, bool dropsTimers, Occasion at, int firstTimer)
+    private static CommandOutput Collect(CommandContext context, bool dropsTimers, ApplyContext at, int firstTimer)
     {
         var origins = new WorkOrigins(context);
         return new(

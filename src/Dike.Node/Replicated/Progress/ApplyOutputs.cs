@@ -8,7 +8,8 @@ internal class ApplyOutputs
     /// <summary>Those of a ring in a shared log, which share what is about the log.</summary>
     protected ApplyOutputs(ApplyOutputs log) => StateChecks = log.StateChecks;
 
-    /// <summary>Reply delegates to run, off the shard's thread; the end is reported with <c>RingCore.ReplyComputed</c> where there is a computation.</summary>
+    /// <summary>Reply delegates to run, off the shard's thread; the end is reported with <c>RingCore.ReplyComputed</c> where there is a
+    /// computation.</summary>
     public List<ReplyWork> Replies { get; } = [];
 
     /// <summary>State hashes computed at slots of the log, in this turn.</summary>

@@ -4,7 +4,8 @@ namespace Dike.Node.Replicated;
 
 /// <summary>
 /// The slots that an operator has had skipped: their commands count as rejected on every replica. A skip is decided behind the slot that it names, so a replica is in
-/// one of two states about it: it knew before it applied the slot, or it has executed the command and must halt. Owned by the <see cref="AppliedRing"/>.
+/// one of two states about it: it knew before it applied the slot, or it has executed the command and must halt. Owned by the
+/// <see cref="AppliedRing"/>.
 /// </summary>
 internal sealed class SkippedSlots
 {

@@ -7,7 +7,7 @@ namespace Dike.Node.Replicated;
 internal static class OutboxRules
 {
     /// <returns>How many items it concerned.</returns>
-    public static int Apply(OutboxCommand message, RecordTable tables, in Occasion at)
+    public static int Apply(OutboxCommand message, RecordTable tables, in ApplyContext at)
     {
         OutboxTable table = tables.Outbox;
         switch (message)

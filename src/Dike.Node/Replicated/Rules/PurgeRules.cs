@@ -6,7 +6,7 @@ namespace Dike.Node.Replicated;
 /// <summary>Applies a <see cref="PurgeStep"/>.</summary>
 internal static class PurgeRules
 {
-    public static StoredResult Execute(PurgeOrder order, RecordTable table, string ring, in Occasion at)
+    public static StoredResult Execute(PurgeOrder order, RecordTable table, string ring, in ApplyContext at)
     {
         ImmutableArray<ulong> page = [];
         switch (order.Action)

@@ -17,7 +17,7 @@ internal static class SealRules
         LogHistory.RecoveriesIn(configuration.Value) > 0 || lineage is { MayHaveLostEvents: true };
 
     /// <returns>False if the entry does not count in this slot.</returns>
-    public static bool Seal(SealGroup command, RecordTable tables, ConfigurationId configuration, in Occasion at)
+    public static bool Seal(SealGroup command, RecordTable tables, ConfigurationId configuration, in ApplyContext at)
     {
         if (tables.Ring is null && at.Slot.Value != command.After + 1)
         {

@@ -9,7 +9,7 @@ internal static class SystemRules
 {
     /// <summary>Applies a call, and returns what its caller gets.</summary>
     /// <exception cref="GroupHaltedException">No call of this build holds such a command.</exception>
-    public static StoredResult Execute(SystemCommand command, RecordTable tables, string ring, in Occasion at)
+    public static StoredResult Execute(SystemCommand command, RecordTable tables, string ring, in ApplyContext at)
     {
         switch (command)
         {
@@ -37,7 +37,7 @@ internal static class SystemRules
     /// <summary>Applies a leader's entry. It may be decided twice or late, and must then change nothing.</summary>
     /// <returns>Whether it has changed anything.</returns>
     public static bool Apply(
-        SystemCommand command, RecordTable tables, ConfigurationId configuration, in Occasion at, List<AppliedCommand> applied) =>
+        SystemCommand command, RecordTable tables, ConfigurationId configuration, in ApplyContext at, List<AppliedCommand> applied) =>
         command switch
         {
             OutboxCommand outbox => OutboxRules.Apply(outbox, tables, at) > 0,

@@ -151,7 +151,7 @@ internal sealed class AppliedRing
     /// Lets the entry that is being applied work on this ring, which may be another one than that of its batch. It may be called again.
     /// </summary>
     /// <returns>The occasion with this ring's version, settings, indexes and limit on timers, and with the seed of the batch.</returns>
-    public Occasion Join(in Occasion at) => Rings.Batch.Join(this, at);
+    public ApplyContext Join(in ApplyContext at) => Rings.Batch.Join(this, at);
 
     /// <inheritdoc cref="RecordKinds.Hash"/>
     public UInt128 ComputeHash() => RecordKinds.Hash(_tables, LogTime);
@@ -248,7 +248,7 @@ internal sealed class AppliedRing
 
     /// <summary>Begins an entry of this ring.</summary>
     /// <returns>Whether a seal has made it one that does nothing.</returns>
-    public bool TryPassSealed(in LogEntry entry, in Occasion at, List<AppliedCommand> applied)
+    public bool TryPassSealed(in LogEntry entry, in ApplyContext at, List<AppliedCommand> applied)
     {
         BeginSlot(at.Slot);
         if (_tables.Seal is null || !SealRules.TryPass(entry, _tables, Chain, at.Slot, applied))
@@ -261,7 +261,7 @@ internal sealed class AppliedRing
     }
 
     /// <returns>False if the entry is about the log, and not about this ring.</returns>
-    public bool TryApply(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    public bool TryApply(in LogEntry entry, in ApplyContext at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         Slot slot = at.Slot;
         switch (entry.Kind)

@@ -38,7 +38,7 @@ internal sealed class CommandApplier(AppliedRing applier, CommandRunner runner, 
     private TransactionTable Transactions => _tables.Transactions;
 
     /// <summary>Applies a <see cref="LogEntryKind.Command"/> entry.</summary>
-    public void Apply(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    public void Apply(in LogEntry entry, in ApplyContext at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         if (Sessionless.Is(entry.CommandId) && entry.Stamp is { IsClaim: true } claim && !applier.IsClosed)
         {
@@ -75,7 +75,7 @@ internal sealed class CommandApplier(AppliedRing applier, CommandRunner runner, 
     }
 
     /// <summary>Applies a leader's entry. A command that leaves the lock queue runs in that entry's slot.</summary>
-    public void ApplyOwn(in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    public void ApplyOwn(in LogEntry entry, in ApplyContext at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         var command = SystemCommands.DecodeDecided(entry, at.Slot);
         if (command is ResumeWaiter resume && Transactions.FindWaiter(new Slot(resume.Slot)) is { } waiter && Transactions.CanRun(waiter, at.LogTime))
@@ -118,7 +118,7 @@ internal sealed class CommandApplier(AppliedRing applier, CommandRunner runner, 
     }
 
     /// <summary>A command with an idempotency key runs only if the key is new.</summary>
-    private void ApplyOnce(in LogEntry entry, IdempotencyStamp stamp, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    private void ApplyOnce(in LogEntry entry, IdempotencyStamp stamp, in ApplyContext at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         StoredResult? first = Sessions.Idempotency.Find(stamp.Id)?.Result;
         StoredResult? result;
@@ -156,7 +156,7 @@ internal sealed class CommandApplier(AppliedRing applier, CommandRunner runner, 
         }
     }
 
-    private StoredResult Execute(in LogEntry entry, HeldCommand? held, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    private StoredResult Execute(in LogEntry entry, HeldCommand? held, in ApplyContext at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         var context = new SystemContext(applier, at, held as Waiter, applied, outputs);
         bool hasRun = false;
@@ -232,7 +232,7 @@ internal sealed class CommandApplier(AppliedRing applier, CommandRunner runner, 
     /// <summary>Records a command's result, and makes what it leaves part of the state.</summary>
     private StoredResult Commit(in LogEntry entry, in CommandOutcome outcome, bool hasRun, in SystemContext context)
     {
-        (_, Occasion at, Waiter? waiter, List<AppliedCommand> applied, ApplyOutputs outputs) = context;
+        (_, ApplyContext at, Waiter? waiter, List<AppliedCommand> applied, ApplyOutputs outputs) = context;
 
         // Delegates run on the process that held the request when the entry was proposed, and there only because it applies the entry now: the log
         // read again after a restart names an older boot, so nobody runs them a second time.

@@ -158,7 +158,7 @@ internal sealed class CommandRules(AppliedRing applier, HandlerInvoker handler, 
 
     private static bool LacksClaims(StoredResult result) => VoteCodec.Read(result) == Vote.StartAgain;
 
-    private void FollowIndexes(in Occasion at)
+    private void FollowIndexes(in ApplyContext at)
     {
         string? indexes = at.Header.Indexes is not null && _tables.Level >= FeatureLevels.LimitedIndexes ? at.Header.Indexes : null;
         _indexLimit.Follow(indexes, indexes is null ? null : _tables.Revision.Current, at.Slot);

@@ -50,7 +50,7 @@ internal sealed class CommandRunner
     /// <param name="at">Where in the log.</param>
     /// <param name="unclaimed">What it has done, if that only lacks claims which this log can make; or null.</param>
     /// <exception cref="GroupHaltedException">This process or build has failed, and not the command. Other replicas may have applied it.</exception>
-    public CommandOutcome Run(in LogEntry entry, HeldCommand? held, in Occasion at, out UnclaimedRun? unclaimed)
+    public CommandOutcome Run(in LogEntry entry, HeldCommand? held, in ApplyContext at, out UnclaimedRun? unclaimed)
     {
         Invariant.Require(at.Slot > _lastRun, $"slot {at.Slot} after {_lastRun}");
         _lastRun = at.Slot;
@@ -95,7 +95,7 @@ internal sealed class CommandRunner
     /// <paramref name="kept"/> has no machine if the key is missing. A failure of the process is left to the caller, which may meet the same
     /// while it copies the machine.
     /// </remarks>
-    public CommandOutcome RunStep(ref KeptMachine kept, in LogEntry entry, HeldCommand? held, in Occasion at, RunKind kind, ChangeLog? log)
+    public CommandOutcome RunStep(ref KeptMachine kept, in LogEntry entry, HeldCommand? held, in ApplyContext at, RunKind kind, ChangeLog? log)
     {
         Invariant.Require(kind != RunKind.Alone, $"a step of slot {at.Slot} runs alone");
         UndoKind way = _handler.Begin(entry, held, at, isStep: kind == RunKind.Step);

@@ -18,7 +18,7 @@ internal sealed class CurrentBatch(LogProgress log)
     }
 
     /// <inheritdoc cref="AppliedRing.Join"/>
-    public Occasion Join(AppliedRing ring, in Occasion at)
+    public ApplyContext Join(AppliedRing ring, in ApplyContext at)
     {
         Invariant.Require(
             _batch is not null && at.Slot == log.Applied + 1 && !ring.IsAway, $"ring '{ring.Description.Ring}' joins slot {at.Slot}");
@@ -41,7 +41,7 @@ internal sealed class CurrentBatch(LogProgress log)
         }
 
         int version = header.Hosted is null ? at.Version : ring.Version.Number;
-        return new Occasion(header with { MaxTimers = header.MaxTimers - ring.Transactions.Timers }, version, at.Slot, log.LogTime);
+        return new ApplyContext(header with { MaxTimers = header.MaxTimers - ring.Transactions.Timers }, version, at.Slot, log.LogTime);
     }
 
     /// <summary>Takes the warnings of the rings that the entry has joined.</summary>

@@ -33,7 +33,8 @@ internal static class LocalDeliveries
     /// <summary>Follows the commit of the delivery, in its slot.</summary>
     public static void Complete(Delivery delivery, Holder holder, in SystemContext context)
     {
-        Invariant.Require(!delivery.HasMessages || context.AppliedRing.Rings.IsShared, $"slot {context.At.Slot} has local messages in a log of one ring");
+        Invariant.Require(
+            !delivery.HasMessages || context.AppliedRing.Rings.IsShared, $"slot {context.At.Slot} has local messages in a log of one ring");
         if (delivery.HasMessages && context.AppliedRing.Rings.OfRing(delivery.Ring) is { IsClosed: false } sender)
         {
             foreach (Letter letter in delivery.Letters)

@@ -7,7 +7,7 @@ namespace Dike.Node.Replicated;
 /// <param name="Applied">Takes the results of other commands that this one ends.</param>
 /// <param name="Outputs">Takes the work for this process.</param>
 internal readonly record struct SystemContext(
-    AppliedRing AppliedRing, Occasion At, Waiter? Waiter, List<AppliedCommand> Applied, ApplyOutputs Outputs)
+    AppliedRing AppliedRing, ApplyContext At, Waiter? Waiter, List<AppliedCommand> Applied, ApplyOutputs Outputs)
 {
     /// <summary>For a leader's entry: whether this process has proposed it, and so logs what comes of it.</summary>
     public bool IsHolder { get; init; }

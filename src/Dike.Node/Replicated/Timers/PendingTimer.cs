@@ -19,7 +19,7 @@ internal sealed record PendingTimer(TimerId Id, string Key, uint Method, ReadOnl
     public override DateTimeOffset? DueAt => new DateTimeOffset(Id.Due, TimeSpan.Zero);
 
     /// <summary>The timer that a command on a key has asked for, as the one with this number among those of its slot.</summary>
-    public static PendingTimer Of(in TimerRequest wanted, string key, in Occasion at, int ordinal, IdSecret? origin) =>
+    public static PendingTimer Of(in TimerRequest wanted, string key, in ApplyContext at, int ordinal, IdSecret? origin) =>
         new(new TimerId(at.LogTime + wanted.Call.Delay.Ticks, at.Slot, ordinal), key, wanted.Method, wanted.Arguments)
         {
             Every = wanted.Every,

@@ -12,8 +12,8 @@ namespace Dike.Node.Shards;
 
 /// <summary>
 /// All groups of a node and what one turn does with them: steps every group that got an input, hands all records to the journal at once, sends one frame
-/// per member, keeps what depends on a sync until the journal reports it, and lets answers leave. Synchronous; called by <see cref="NodeLoop"/> on one
-/// thread, and by tests with a clock of their own. User code runs between the turns, on an <see cref="ApplyShard"/>.
+/// per member, keeps what depends on a sync until the journal reports it, and lets answers leave. Synchronous; called by <see cref="NodeLoop"/> on
+/// one thread, and by tests with a clock of their own. User code runs between the turns, on an <see cref="ApplyShard"/>.
 /// </summary>
 internal sealed class Shard
 {

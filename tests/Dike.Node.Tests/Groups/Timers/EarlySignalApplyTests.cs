@@ -43,7 +43,8 @@ public sealed class EarlySignalApplyTests
         _lots.Now += TimeSpan.FromDays(2);
 
         _lots.Apply(LogEntry.FireTimer(Assert.Single(_lots.AppliedRing.Timers.All).Id, default));
-        Assert.Equal((0, 1, 0), (_lots.AppliedRing.Timers.Count, _lots.AppliedRing.Outbox.Messages.Count, _lots.AppliedRing.Outbox.DeadLetters.Count));
+        Assert.Equal(
+            (0, 1, 0), (_lots.AppliedRing.Timers.Count, _lots.AppliedRing.Outbox.Messages.Count, _lots.AppliedRing.Outbox.DeadLetters.Count));
     }
 
     [Fact]

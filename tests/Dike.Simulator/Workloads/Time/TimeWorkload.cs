@@ -114,7 +114,8 @@ internal sealed class TimeWorkload(int seed) : Workload(seed)
         }
 
         static bool IsBusy(Node.Groups.RingCore replica) => replica.Machine == nameof(Locker) && replica.Log.Members.Role == Paxos.ReplicaRole.Voter
-            && (replica.AppliedRing.Outbox.HasWork || replica.HasOpenTransactions || replica.AppliedRing.States.Keys.Any(key => key != Locker.Office));
+            && (replica.AppliedRing.Outbox.HasWork || replica.HasOpenTransactions
+                || replica.AppliedRing.States.Keys.Any(key => key != Locker.Office));
     }
 
     private async Task CheckGongsAsync(SimulationContext run)

@@ -11,7 +11,7 @@ internal static class ProcedureErasures
     {
         foreach (AppliedRing user in UsersOf(ring).Where(user => user != ring && !user.IsClosed))
         {
-            user.Join(new Occasion(default, 0, ring.Applied + 1, ring.LogTime));
+            user.Join(new ApplyContext(default, 0, ring.Applied + 1, ring.LogTime));
             Invariant.Require(user.States.Applying == ring.States.Applying, $"ring '{user.Description.Ring}' is not in the slot of an erasure");
             ErasureRules.EraseResults([tag], user.Tables);
         }

@@ -15,7 +15,7 @@ internal sealed class ProcedureRunner
     private readonly ResultValues _values = new();
     private readonly Func<CommandContext> _makeContext;
     private LogEntry _entry;
-    private Occasion _at;
+    private ApplyContext _at;
     private ProcedureRefusal? _refusal;
 
     public ProcedureRunner(AppliedRing applier, StepRunner steps, IHandlerNotes? notes)
@@ -193,7 +193,7 @@ internal sealed class ProcedureRunner
         _ => StoredResult.Done(slot, _values.Copy(_scratch.Result)),
     };
 
-    private StoredResult Postpone(in LogEntry entry, HeldCommand? held, in Occasion at, WaitId wait, Obstacle obstacle)
+    private StoredResult Postpone(in LogEntry entry, HeldCommand? held, in ApplyContext at, WaitId wait, Obstacle obstacle)
     {
         StoredResult result = held switch
         {

@@ -27,13 +27,13 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
     private List<KeyUndo> _undos = [];
     private ArrayBufferWriter<byte> _saved = new();
     private Dictionary<string, List<string>>? _gainers;
-    private Occasion _at;
+    private ApplyContext _at;
     private int _timersSet;
     private int _warnings;
 
     public AppliedRing AppliedRing => applier;
 
-    public ref readonly Occasion At => ref _at;
+    public ref readonly ApplyContext At => ref _at;
 
     /// <summary>Whether it takes part in an entry that is being applied.</summary>
     public bool IsWriting
@@ -56,7 +56,7 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
 
     public ReadOnlySpan<KeyUndo> Changed => CollectionsMarshal.AsSpan(_undos);
 
-    public void Begin(in Occasion at, bool isWriting)
+    public void Begin(in ApplyContext at, bool isWriting)
     {
         Invariant.Require(!IsWriting && _undos.Count == 0, $"steps of slot {at.Slot} follow {_undos.Count} changes of slot {_at.Slot}");
         _at = at;
@@ -89,7 +89,7 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
     public CommandOutcome Run(in LogEntry entry, HeldCommand? held, int number)
     {
         // The timers that a part has cancelled again do not count against the limit. Those of steps in place do.
-        Occasion at = _at.OfStep(number, part?.Output.Timers.Length ?? _timersSet);
+        ApplyContext at = _at.OfStep(number, part?.Output.Timers.Length ?? _timersSet);
         CommandOutcome outcome = part is null ? RunInPlace(entry, held, at) : RunForPart(part, entry, held, at);
         return outcome.Result.KeepsChanges ? Follow(entry, outcome, runner.Handler.Context) : outcome;
     }
@@ -186,7 +186,7 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
         }
     }
 
-    private CommandOutcome RunInPlace(in LogEntry entry, HeldCommand? held, in Occasion at)
+    private CommandOutcome RunInPlace(in LogEntry entry, HeldCommand? held, in ApplyContext at)
     {
         ref KeptMachine kept = ref _states.At(entry.Key);
         if (Unsafe.IsNullRef(ref kept))
@@ -213,7 +213,7 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
         return outcome;
     }
 
-    private CommandOutcome RunOnNew(in LogEntry entry, HeldCommand? held, in Occasion at)
+    private CommandOutcome RunOnNew(in LogEntry entry, HeldCommand? held, in ApplyContext at)
     {
         KeptMachine kept = default;
         CommandOutcome outcome = runner.RunStep(ref kept, entry, held, at, RunKind.Step, _log);
@@ -231,7 +231,7 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
         return outcome;
     }
 
-    private CommandOutcome RunForPart(PartWrites writes, in LogEntry entry, HeldCommand? held, in Occasion at)
+    private CommandOutcome RunForPart(PartWrites writes, in LogEntry entry, HeldCommand? held, in ApplyContext at)
     {
         if (writes.Open(entry.Key, out object? machine, out ChangeLog? log) is { } failure)
         {

@@ -75,7 +75,7 @@ internal sealed class StepRunner(AppliedRing applier)
     /// <summary>Begins queries on the applied state.</summary>
     public void BeginReading(long utcTicks, ApplyOutputs outputs)
     {
-        var at = new Occasion(default, applier.Version.Number, applier.Applied, Math.Max(applier.LogTime, utcTicks));
+        var at = new ApplyContext(default, applier.Version.Number, applier.Applied, Math.Max(applier.LogTime, utcTicks));
         Reset(new SystemContext(applier, at, null, [], outputs));
         IsReading = true;
         _isHolder = true;
@@ -97,7 +97,7 @@ internal sealed class StepRunner(AppliedRing applier)
             return null;
         }
 
-        Occasion at = _context.At;
+        ApplyContext at = _context.At;
         if (IsReading)
         {
             at = at with { Header = at.Header with { Settings = ring.OwnSettings?.Invoke() } };
@@ -223,7 +223,8 @@ internal sealed class StepRunner(AppliedRing applier)
             Count(ring, key, method, CallStatus.Done);
             if (method is { Name: GeneratedCommands.Cancel } && ring.Type.HasWorkflow)
             {
-                WorkflowRefusals.FollowCancel(new LogEntry(LogEntryKind.Command, 0, _commandId, 0, default, method.Tag, key, default), null, ring.Tables);
+                WorkflowRefusals.FollowCancel(
+                    new LogEntry(LogEntryKind.Command, 0, _commandId, 0, default, method.Tag, key, default), null, ring.Tables);
             }
         }
 

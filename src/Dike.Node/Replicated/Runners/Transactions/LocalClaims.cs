@@ -86,7 +86,8 @@ internal static class LocalClaims
                 return null;
             }
 
-            if (UniqueLookups.HoldingOf(key, rule, hash, ring.AppliedRing.Tables, ring.AppliedRing.Expiry, ring.At.LogTime).Holds && !ring.AppliedRing.IsGone(key, ring.At.LogTime))
+            if (UniqueLookups.HoldingOf(key, rule, hash, ring.AppliedRing.Tables, ring.AppliedRing.Expiry, ring.At.LogTime).Holds
+                && !ring.AppliedRing.IsGone(key, ring.At.LogTime))
             {
                 holders.Add(key);
             }
@@ -141,7 +142,8 @@ internal static class LocalClaims
         AskedKey Ask(string key)
         {
             steps.Expire(ring, key);
-            return new AskedKey(key, UniqueLookups.HoldingOf(key, rule, gain.Hash, ring.AppliedRing.Tables, ring.AppliedRing.Expiry, ring.At.LogTime));
+            return new AskedKey(
+                key, UniqueLookups.HoldingOf(key, rule, gain.Hash, ring.AppliedRing.Tables, ring.AppliedRing.Expiry, ring.At.LogTime));
         }
     }
 
@@ -206,7 +208,8 @@ internal static class LocalClaims
         UniqueContract.AmbiguousCode,
         $"Several keys have this value of '{rule.Name}', or had it before the rule. Give all but one another value, and list the duplicates again.");
 
-    private static string KeyOf(RingSteps ring, UniqueRule rule, string hash) => new ValueName(ring.AppliedRing.Description.Ring, rule.Name, hash).Key;
+    private static string KeyOf(RingSteps ring, UniqueRule rule, string hash) =>
+        new ValueName(ring.AppliedRing.Description.Ring, rule.Name, hash).Key;
 
     /// <summary>The activity of a ring knows a method by its instance.</summary>
     private static MethodContract Own(RingSteps registry, MethodContract method) => registry.AppliedRing.Contract.Find(method.Tag)!;

@@ -7,7 +7,7 @@ namespace Dike.Node.Replicated;
 internal static class LocalCommits
 {
     /// <returns>What the entry comes to for now.</returns>
-    public static StoredResult Prepare(in LogEntry entry, StoredResult result, PreparedWrites effects, in Occasion at, AppliedRing applier)
+    public static StoredResult Prepare(in LogEntry entry, StoredResult result, PreparedWrites effects, in ApplyContext at, AppliedRing applier)
     {
         if (applier.Tables.Level < FeatureLevels.UniqueRules)
         {

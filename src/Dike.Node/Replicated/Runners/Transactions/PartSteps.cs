@@ -46,7 +46,7 @@ internal sealed class PartSteps
 
     /// <summary>Runs a command that is no part of a transaction, and may therefore defer or compute its reply.</summary>
     /// <returns>Its result, and what it does unless that is a refusal.</returns>
-    public (StoredResult Result, PreparedWrites? Writes) RunSingle(in LogEntry entry, HeldCommand? held, in Occasion at, ApplyOutputs outputs)
+    public (StoredResult Result, PreparedWrites? Writes) RunSingle(in LogEntry entry, HeldCommand? held, in ApplyContext at, ApplyOutputs outputs)
     {
         var address = new GroupAddress(_ring.Description.Ring, _ring.Contract.Name, entry.Key);
         var begin = new BeginTransaction([new TransactionPart(address, [new TransactionStep(entry.Method, entry.Key, entry.Arguments)])]);
@@ -69,7 +69,7 @@ internal sealed class PartSteps
     /// <param name="outputs">Takes the delegates of a rejection.</param>
     /// <param name="firstStep">The number of the first command among those of its slot, from which its random numbers follow.</param>
     /// <exception cref="GroupHaltedException">As for any command.</exception>
-    public bool TryRun(TransactionMessage message, in Occasion at, CommandId commandId, bool isHolder,
+    public bool TryRun(TransactionMessage message, in ApplyContext at, CommandId commandId, bool isHolder,
         [NotNullWhen(true)] out PreparedWrites? writes, [NotNullWhen(false)] out StoredResult? refusal, ApplyOutputs outputs, int firstStep = 0)
     {
         ImmutableArray<TransactionStep> steps = message.OwnSteps;

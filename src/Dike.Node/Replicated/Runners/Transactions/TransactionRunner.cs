@@ -15,7 +15,7 @@ internal sealed class TransactionRunner(AppliedRing applier, CommandRunner runne
     private TransactionTable Table => applier.Transactions;
 
     /// <summary>Puts a command whose keys are locked into the lock queue, or back at its <paramref name="former"/> place.</summary>
-    public StoredResult Enqueue(in LogEntry entry, in Occasion at, Waiter? former = null) =>
+    public StoredResult Enqueue(in LogEntry entry, in ApplyContext at, Waiter? former = null) =>
         Table.TryAdd(former ?? new Waiter(at.Slot, at.LogTime, entry.CommandId, entry.Key, entry.Method, entry.Arguments.ToArray()))
             ? StoredResult.Waiting(at.Slot)
             : StoredResult.Aborted(at.Slot, $"a transaction holds its key, and the queue of group {applier.Description.Group} is full");
@@ -45,7 +45,7 @@ internal sealed class TransactionRunner(AppliedRing applier, CommandRunner runne
 
     private StoredResult Dispatch(TransactionMessage message, in LogEntry entry, in SystemContext context)
     {
-        (_, Occasion at, Waiter? waiter, List<AppliedCommand> applied, ApplyOutputs outputs) = context;
+        (_, ApplyContext at, Waiter? waiter, List<AppliedCommand> applied, ApplyOutputs outputs) = context;
         switch (message)
         {
             case FinishPart finish:
@@ -96,7 +96,7 @@ internal sealed class TransactionRunner(AppliedRing applier, CommandRunner runne
     /// <returns>Whether it has changed anything.</returns>
     public bool Apply(TransactionMessage message, in SystemContext context)
     {
-        (_, Occasion at, _, List<AppliedCommand> applied, ApplyOutputs outputs) = context;
+        (_, ApplyContext at, _, List<AppliedCommand> applied, ApplyOutputs outputs) = context;
         Slot slot = at.Slot;
         switch (message)
         {
@@ -195,7 +195,7 @@ internal sealed class TransactionRunner(AppliedRing applier, CommandRunner runne
         return effects is not null && Gains(effects) ? VoteCodec.YesIfClaimed(slot, values) : StoredResult.Done(slot, values);
     }
 
-    private StoredResult Begin(BeginTransaction begin, in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    private StoredResult Begin(BeginTransaction begin, in LogEntry entry, in ApplyContext at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         if (!_parts.TryRun(begin, at, entry.CommandId, applier.Holds(entry.Holder), out PreparedWrites? effects,
             out StoredResult? refusal, outputs))
@@ -242,7 +242,7 @@ internal sealed class TransactionRunner(AppliedRing applier, CommandRunner runne
         return StoredResult.Waiting(at.Slot);
     }
 
-    private StoredResult Prepare(PreparePart part, in LogEntry entry, in Occasion at, List<AppliedCommand> applied, ApplyOutputs outputs)
+    private StoredResult Prepare(PreparePart part, in LogEntry entry, in ApplyContext at, List<AppliedCommand> applied, ApplyOutputs outputs)
     {
         Table.Tombstones.Learn(part.DecidedBelow);
         if (!_parts.TryRun(part, at, part.CommandId, applier.Holds(entry.Holder), out PreparedWrites? effects,
