@@ -26,13 +26,13 @@ public sealed class PlantedJudgeTests
     [InlineData("Some.Tests")]
     [InlineData("Some.Tests *")]
     [InlineData("Dike.Simulator outbox")]
-    [InlineData("Dike.Simulator --from 7 --seeds 1")]
     public void Parse_CheckThatIsNoTestAndNoBoundedSearch_IsRefused(string check) => Assert.Throws<CatalogueException>(() => Check.Parse(check));
 
     [Theory]
     [InlineData(Tests, 1, FailedTest, "ATests.Two(x: 1) [FAIL] Assert.Equal() Failure", Tests)]
     [InlineData(Plans, 1, FailedPlan, "Seed 12 failed: Two values in slot 3.", "Dike.Simulator --seeds 12")]
     [InlineData(Plans, 1, "Seed 2 failed in the check: Lost.\nLast faults:", "Seed 2 failed in the check: Lost.", "Dike.Simulator --seeds 2")]
+    [InlineData("Dike.Simulator --from 10 --seeds 9", 1, "Seed 12 failed: X.", "Seed 12 failed: X.", "Dike.Simulator --from 10 --seeds 3")]
     [InlineData(Plans, 134, "Stack overflow.\n at A", "Exit code 134: Stack overflow.", Plans)]
     public async Task JudgeAsync_CheckThatFailsOnlyWithTheBug_IsACatch(string check, int exitCode, string output, string reason, string control)
     {

@@ -1,10 +1,11 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace Dike.Planted;
 
 /// <summary>
 /// What must catch a bug: a test class, as in <c>Dike.Node.Tests QueryTests</c>, one of its methods, as in <c>QueryTests.Name</c>,
-/// or a search from seed 1, as in <c>Dike.Simulator outbox --shared-log --seeds 20</c>.
+/// or a bounded search, as in <c>Dike.Simulator outbox --shared-log --seeds 20</c>.
 /// </summary>
 /// <param name="Project">The project in <c>tests</c>.</param>
 /// <param name="Selection">The tests, or the simulator's arguments.</param>
@@ -42,13 +43,25 @@ internal sealed partial record Check(string Project, string Selection)
     }
 
     /// <summary>The part of this check that a failed run has needed: a search ends at its first failing seed.</summary>
-    public Check Through(ProcessResult failed) => IsSimulated && FailedSeed().Match(failed.Output) is { Success: true } seed
-        ? this with { Selection = $"{Selection[..Selection.LastIndexOf(' ')]} {seed.Groups["seed"].Value}" }
-        : this;
+    public Check Through(ProcessResult failed)
+    {
+        if (!IsSimulated || FailedSeed().Match(failed.Output) is not { Success: true } seed)
+        {
+            return this;
+        }
+
+        long first = FirstSeed().Match(Selection) is { Success: true } from ? SeedOf(from) : 1;
+        return this with { Selection = $"{Selection[..Selection.LastIndexOf(' ')]} {SeedOf(seed) - first + 1}" };
+    }
 
     public override string ToString() => $"{Project} {Selection}";
 
-    [GeneratedRegex(@"^((?<project>Dike\.Simulator) (?<selection>((?!--from )\S+ )*--seeds \d+)|(?<project>\S+\.Tests) (?<selection>\w+(\.\w+)?))$")]
+    private static long SeedOf(Match match) => long.Parse(match.Groups["seed"].Value, CultureInfo.InvariantCulture);
+
+    [GeneratedRegex(@"--from (?<seed>\d+)")]
+    private static partial Regex FirstSeed();
+
+    [GeneratedRegex(@"^((?<project>Dike\.Simulator) (?<selection>(\S+ )*--seeds \d+)|(?<project>\S+\.Tests) (?<selection>\w+(\.\w+)?))$")]
     private static partial Regex Form();
 
     [GeneratedRegex(@"Seed (?<seed>\d+) failed[^:]*:\s*.*")]

@@ -15,9 +15,9 @@ internal sealed class AppliedTally
     private readonly RecordedLog _group;
     private ulong _sequence;
 
-    public AppliedTally(int level = FeatureLevels.Newest, MachineType? build = null)
+    public AppliedTally(int level = FeatureLevels.Newest, MachineType? build = null, GroupId? group = null)
     {
-        _group = new RecordedLog(new GroupDescription(new GroupId(1), "Tally", 0, [], ReplicaId.None), build ?? new MachineType<Tally>());
+        _group = new RecordedLog(new GroupDescription(group ?? new GroupId(1), "Tally", 0, [], ReplicaId.None), build ?? new MachineType<Tally>());
         AppliedRing = _group.CreateApplier(_group.CreateType());
         Apply(level == 0 ? LogEntry.NoOp() : LogEntry.RaiseLevel(level));
     }
@@ -38,6 +38,14 @@ internal sealed class AppliedTally
     {
         var id = new TransactionId(2, 1, 1);
         Execute(new PreparePart(id, id, default, new("Tally", "Tally", key), [new(TagOf(nameof(Tally.Spread)), key, SpreadArguments)]));
+    }
+
+    /// <summary>Puts messages of another ring's outbox into the inbox. Each adds 1 to the key.</summary>
+    public void Deliver(string key, params long[] sequences)
+    {
+        var step = new TransactionStep(TagOf(nameof(Tally.Add)), key, BitConverter.GetBytes(1));
+        IEnumerable<Letter> letters = sequences.Select(sequence => new Letter(sequence, "from", step));
+        Execute(new Delivery(SystemCommandKind.Messages, AppliedRing.Description.Group.Value, 77, "far", [.. letters]));
     }
 
     public void Leave(string key) => Command(nameof(Tally.Leave), key, []);

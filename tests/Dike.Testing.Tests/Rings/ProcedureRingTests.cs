@@ -1,5 +1,8 @@
+using Dike.Backup;
+using Dike.Client;
 using Dike.Node;
 using Dike.Testing.Tests.Splits;
+using Dike.Wire;
 
 namespace Dike.Testing.Tests.Rings;
 
@@ -125,6 +128,28 @@ public sealed class ProcedureRingTests : SplitCluster
         }
 
         Assert.Equal(2, await Client.Porter("p").CarryAsync("a"));
+    }
+
+    [Fact]
+    public async Task Backup_HasNothingOfAProcedureThatRunsBetweenItsCaptures()
+    {
+        await StartAsync(WithPorter());
+        await Client.Porter("p").CarryAsync("before");
+        var backup = new BackupCalls(ToolChannel.Of(Admin), "The backup", 7, CancellationToken.None);
+        await backup.ToLeaderAsync(new RingPartition(nameof(Cellar), 0), BackupAction.Fence, 2_000);
+        await backup.ToLeaderAsync(new RingPartition(nameof(Attic), 0), BackupAction.Fence, 2_000);
+
+        int inCellar = await CaptureKeysAsync(nameof(Cellar));
+        await Client.Porter("p").CarryAsync("between");
+        int inAttic = await CaptureKeysAsync(nameof(Attic));
+
+        Assert.Equal((1, 1), (inCellar, inAttic));
+
+        async Task<int> CaptureKeysAsync(string ring)
+        {
+            CallResult captured = await backup.CaptureAsync(new RingPartition(ring, 0), 1 << 20, new CaptureRequest(backup.MaxPayloadBytes, []));
+            return Payloads.Decode(captured.Value, PartitionSummary.ReadCaptured).Keys;
+        }
     }
 
     [Fact]

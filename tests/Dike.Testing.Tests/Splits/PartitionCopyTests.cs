@@ -43,6 +43,24 @@ public sealed class PartitionCopyTests
     }
 
     [Fact]
+    public void Message_ThatTheParentHasRun_IsNotTakenAgainByItsChild()
+    {
+        _parent.NameRevision();
+        _parent.Deliver("a", 1);
+        _parent.Apply(LogEntry.Receive(default, "a"));
+        Seal();
+        var copied = (PartitionCopied)Begin(new MemorySnapshotStore()).Answer!;
+        (GroupId group, SavedSnapshot saved) = copied.Children[KeyRing.PartitionOf("a", 2)];
+        var child = new AppliedTally(FeatureLevels.SplitSets, saved.State!.Tables.Type, group) { Session = 2 };
+        child.AppliedRing.AppliedLog.Restore(saved.State);
+
+        // The sender has not heard the parent's answer, and has a second message by now.
+        child.Deliver("a", 1, 2);
+
+        Assert.Equal(1, child.AppliedRing.Tables.Outbox.Count);
+    }
+
+    [Fact]
     public void Content7_HasTheStoredBytes_AndLoadsIntoTheNextBuild()
     {
         var store = new MemorySnapshotStore();
