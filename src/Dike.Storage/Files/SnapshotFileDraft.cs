@@ -65,8 +65,19 @@ internal sealed class SnapshotFileDraft(SnapshotFiles store, IFileSystem files, 
     {
         (int length, ulong checksum) = _blocks[index];
         long offset = (long)index * _placeBytes;
-        using IStorageFile file = files.Open(path, writable: false);
-        return file.Read(into[..length], offset) == length && XxHash3.HashToUInt64(into[..length]) == checksum
+        int read;
+        try
+        {
+            using IStorageFile file = files.Open(path, writable: false);
+            read = file.Read(into[..length], offset);
+        }
+        catch (IOException error)
+        {
+            // The caller reads while it loads a state, where any other exception is the machine's fault and halts the group.
+            throw new LogDamagedException($"The disk cannot read '{path}' at offset {offset}: {error.Message}", path, offset, error);
+        }
+
+        return read == length && XxHash3.HashToUInt64(into[..length]) == checksum
             ? length
             : throw new LogDamagedException($"The disk does not give back what was written to '{path}' at offset {offset}.", path, offset);
     }
