@@ -1,5 +1,4 @@
 using System.Text;
-using Dike.Client;
 using Dike.Node.Backups;
 using Dike.Node.Replicated;
 using Dike.Settings;

@@ -1,5 +1,3 @@
-using Dike.Wire;
-
 namespace Dike.Testing.Simulation;
 
 /// <summary>

@@ -1,6 +1,5 @@
 using System.Text;
 using Dike.Node.Packed;
-using Dike.Wire;
 
 namespace Dike.Node.Replicated;
 

@@ -20,7 +20,7 @@ internal sealed class TransactionRunner(AppliedRing applier, CommandRunner runne
             ? StoredResult.Waiting(at.Slot)
             : StoredResult.Aborted(at.Slot, $"a transaction holds its key, and the queue of group {applier.Description.Group} is full");
 
-    /// <inheritdoc cref="SystemCommand.Execute"/>
+    /// <summary>Applies a message about a transaction, and returns what its sender gets.</summary>
     public StoredResult Run(TransactionMessage message, in LogEntry entry, in SystemContext context)
     {
         if (message is not BeginTransaction { Plan: GatheredVotes votes } begin)
