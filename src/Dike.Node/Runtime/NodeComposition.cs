@@ -34,8 +34,7 @@ internal static class NodeComposition
         ImmutableArray<ApplyShard> shards = [.. Enumerable.Range(0, options.ShardCount).Select(index => new ApplyShard(index, watch()))];
         var telemetry = new NodeTelemetry(name, options.Platform.Time);
         ReplyRunner replies = MakeReplies(options, host, logger, telemetry);
-        var invoker = new EffectInvoker(options, host.Loggers, logger, host.Stopping);
-        var effects = new EffectRunner(invoker, options, host.Queue, telemetry, host.Stopping);
+        EffectRunner effects = MakeEffects(options, host, logger, telemetry);
         options.StateMachines.LimitCaches(new ProcessHeap().Limit, options.Platform.Time, options.EvictsNow);
         Shard shard = MakeShard(new ShardSetup
         {
@@ -109,6 +108,12 @@ internal static class NodeComposition
         HeapMeter? meter = options is { Platform.Heap: { } heap, Limits.MaxMemoryPercent: < 100 and int percent } ? new(heap, percent) : null;
         options.StateMachines.LimitIndexes(meter is null ? null : meter.Headroom);
         return meter;
+    }
+
+    private static EffectRunner MakeEffects(DikeNodeOptions options, MemberEnvironment host, ILogger logger, NodeTelemetry telemetry)
+    {
+        var invoker = new EffectInvoker(options, host.Loggers, logger, host.Stopping);
+        return new EffectRunner(invoker, options, host.Queue, telemetry, host.Stopping);
     }
 
     private static ReplyRunner MakeReplies(DikeNodeOptions options, MemberEnvironment host, ILogger logger, NodeTelemetry telemetry) =>

@@ -78,8 +78,6 @@ public sealed class ConnectionOptionsTests
     [InlineData("skip --node a:0 --node b:0 --timeout 2h 1 0", "'a:0'", "'b:0'", "'2h'", "SLOT 0")]
     [InlineData("status --node a:0 --timeout", "'a:0'", "--timeout")]
     [InlineData("status --node a:0 --timeout 1 --timeout 2", "'a:0'", "--timeout")]
-    [InlineData("simulate --seeds 0 --profile quick --without rain;loss,snow", "--seeds 0", "--profile quick", "--without rain:", "--without snow:")]
-    [InlineData("simulate --shrink --no-shrink --seeds 0", "exclude each other", "--seeds 0")]
     public async Task Run_SeveralWrongOptions_ReportsAll(string arguments, params string[] expected)
     {
         using var cli = new RecordedCommandLine();

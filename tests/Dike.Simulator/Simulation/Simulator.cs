@@ -223,15 +223,21 @@ internal sealed class Simulator
     {
         { IsLeader: true, HasOpenTransactions: true } => " (transactions are open)",
         { IsLeader: false } or { Log.HasSettled: true } => "",
-        { Log.Members.Keeper.IsBusy: true } =>
-            $" (wants other members than {string.Join(",", core.Log.Members.Current.Select(member => $"{member.Id}@{member.Node}/{member.Incarnation}"))}: {core.Log.Members.Keeper.Obstacle})",
+        { Log.Members.Keeper.IsBusy: true } => $" (wants other members than {MembersOf(core.Log)}: {core.Log.Members.Keeper.Obstacle})",
         _ => " (not quiet)",
     };
+
+    private static string MembersOf(LogCore log) =>
+        string.Join(",", log.Members.Current.Select(member => $"{member.Id}@{member.Node}/{member.Incarnation}"));
+
+    private static string Describe(RingCore core) =>
+        $"group {core.Description.Group.Value} {core.Log.Members.Role}{(core.IsLeader ? " leads" : "")}{(core.Log.IsQuiet ? "" : " busy")} "
+        + $"c{core.Log.Members.Configuration} decided {core.Log.Replica.Decided} applied {core.AppliedRing.Applied}{Unrest(core)}";
 
     private string Stuck()
     {
         string nodes = string.Join("; ", _world.Nodes.Select(node => node.IsAlive
-            ? $"{node.Name}: {string.Join(", ", node.Shard.Groups.All.Select(host => $"group {host.Description.Group.Value} {host.Core.Log.Members.Role}{(host.Core.IsLeader ? " leads" : "")}{(host.Core.Log.IsQuiet ? "" : " busy")} c{host.Core.Log.Members.Configuration} decided {host.Core.Log.Replica.Decided} applied {host.Core.AppliedRing.Applied}{Unrest(host.Core)}"))}"
+            ? $"{node.Name}: {string.Join(", ", node.Shard.Groups.All.Select(host => Describe(host.Core)))}"
             : $"{node.Name}: down"));
         return $"The cluster did not settle within 60 s after the faults. {nodes}. Open calls: {_world.Clients.Sum(client => client.Open)}.";
     }

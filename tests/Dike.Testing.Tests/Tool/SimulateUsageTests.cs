@@ -32,6 +32,18 @@ public sealed class SimulateUsageTests
     }
 
     [Theory]
+    [InlineData("--seeds 0 --profile quick --without rain;loss,snow", "--seeds 0", "--profile quick", "--without rain:", "--without snow:")]
+    [InlineData("--shrink --no-shrink --seeds 0", "exclude each other", "--seeds 0")]
+    public async Task RunAsync_SeveralWrongOptions_ReportsAll(string options, params string[] expected)
+    {
+        using var cli = new RecordedSimulator(_ => null);
+
+        Assert.Equal(ExitCode.WrongUsage, await cli.RunAsync(options.Split(' ')));
+
+        Assert.All(expected, part => Assert.Contains(part, cli.Error, StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("seed=1 nodes=2", "--plan: 'replicas=' is missing")]
     [InlineData(Plan + ";x", "--plan: column 83, 'none': expected a fault")]
     public async Task RunAsync_WrongPlan_SaysWhere(string line, string expected)
