@@ -134,7 +134,7 @@ public sealed class RecordTableCompliance : IDisposable
         {
             (LayerLease lease, RecordTotals totals) = _frozen.Dequeue();
             var scale = new RecordScale();
-            Assert.Equal(totals, lease.Layer.Scan([], GroupKeys.End)
+            Assert.Equal(totals, CutState.Scan(lease.Layer, [])
                 .Aggregate(default(RecordTotals), (sum, record) => sum + scale.Weigh(record.Key.Span, record.Value.Span)));
             lease.Dispose();
         }
