@@ -60,23 +60,27 @@ failed=0
 crash=
 
 # The runner closes with a summary of all test projects: its last figures count.
-count() { sed -nE "s/^ *$1: ([0-9]+).*/\1/p" "$scratch/tests.txt" | tail -n 1; }
+count() { sed -nE "s/^ *$1: ([0-9]+).*/\1/p" "$scratch/run.txt" | tail -n 1; }
 
+# run_tests [OPTION...]: adds the tests to the counts.
 run_tests() {
-    local start=$SECONDS status=0
-    $test_command --no-build 2>&1 | tee "$scratch/tests.txt" || status=$?
+    local start=$SECONDS status=0 successes failures
+    $test_command --no-build "$@" 2>&1 | tee "$scratch/run.txt" || status=$?
+    cat "$scratch/run.txt" >>"$scratch/tests.txt"
     echo "Tested in $((SECONDS - start)) s."
 
-    passed=$(count succeeded)
-    failed=$(count failed)
-    passed=${passed:-0}
-    failed=${failed:-0}
+    successes=$(count succeeded)
+    failures=$(count failed)
+    failures=${failures:-0}
 
     # A test process that crashes may leave no failed test in the summary.
-    if [ "$status" -ne 0 ] && [ "$failed" -eq 0 ]; then
-        failed=1
-        crash=$(sed -E 's/\x1b\[[0-9;]*m//g' "$scratch/tests.txt" | grep -vE '^skipped |^ *$|\) passed \(|^Running tests|^Using launch' | tail -n 80)
+    if [ "$status" -ne 0 ] && [ "$failures" -eq 0 ]; then
+        failures=1
+        crash=$(sed -E 's/\x1b\[[0-9;]*m//g' "$scratch/run.txt" | grep -vE '^skipped |^ *$|\) passed \(|^Running tests|^Using launch' | tail -n 80)
     fi
+
+    passed=$((passed + ${successes:-0}))
+    failed=$((failed + failures))
 }
 
 # check NAME COMMAND...: counts the command as one test.
