@@ -14,6 +14,12 @@ internal sealed partial class OrderTrail
     {
         string name = call.TargetMethod.Name;
         IOperation[] callbacks = [.. call.Arguments.Select(given => given.Value).Where(given => given.Type?.TypeKind == TypeKind.Delegate)];
+        if (callbacks.Length == 0 && name is "ForEach" or "Select")
+        {
+            // The code does not compile, or the method takes an expression.
+            return Refuse(call);
+        }
+
         if (name == "ForEach")
         {
             return OfItemCode(items, code => code.OfCallback(callbacks[0], mayWrite: true));

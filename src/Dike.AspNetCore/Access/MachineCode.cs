@@ -13,6 +13,7 @@ namespace Dike.AspNetCore.Access;
 /// generated code would change the hash of every library that holds a machine. One command can store what another sends, so all count together.
 /// </summary>
 [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = Trimmed)]
+[UnconditionalSuppressMessage("Trimming", "IL2065", Justification = Trimmed)]
 [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = Trimmed)]
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = Trimmed)]
 internal sealed class MachineCode

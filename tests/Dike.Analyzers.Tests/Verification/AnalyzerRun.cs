@@ -58,7 +58,8 @@ internal static class AnalyzerRun
             [new HandlerDeterminismAnalyzer(), new MachineShapeAnalyzer(), new HintAnalyzer(), new BlockAnalyzer()], options);
         ImmutableArray<Diagnostic> diagnostics = await run.GetAnalyzerDiagnosticsAsync(TestContext.Current.CancellationToken);
         Assert.Empty(failures);
-        Assert.DoesNotContain(diagnostics, diagnostic => diagnostic.Id is "AD0001" or "DIKE0000");
+        Diagnostic? crash = diagnostics.FirstOrDefault(diagnostic => diagnostic.Id is "AD0001" or "DIKE0000");
+        Assert.True(crash is null, crash?.ToString());
         return diagnostics;
     }
 }
