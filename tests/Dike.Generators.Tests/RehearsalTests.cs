@@ -34,7 +34,7 @@ public sealed class RehearsalTests
             [Command] public void Order(CommandContext context) => context.After(this, TimeSpan.FromDays(1)).Warm(isWarm ? 1 : 2);
             [Command] public void Tell(CommandContext context) => context.Complete(waiting[0], isWarm);
             [Command] public void Forget(CommandContext context) { if (!isWarm) context.Forget(); }
-            [Command] public int Reserve() => new long[isWarm ? 1 : int.MaxValue].Length;
+            [Command] public int Reserve() => isWarm ? 1 : throw new System.OutOfMemoryException();
             [Command] public void Break() => isBroken = true;
 
             [Command] public Reply Vain(CommandContext context) { context.After(this, TimeSpan.FromDays(isWarm ? 1 : 2)).Keep(); return Reply.Reject("no"); }

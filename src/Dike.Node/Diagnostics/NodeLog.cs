@@ -148,8 +148,15 @@ internal static partial class NodeLog
     public static partial void GroupNotOpened(ILogger logger, string node, int group, string reason);
 
     [LoggerMessage(2407, LogLevel.Critical, "Node {Node}: {Machine}.{Method} on key '{Key}', at slot {Slot} of group {Group} (ring {Ring}, partition {Partition}), has not returned for {Duration}. "
-        + "The groups of its shard stand still on this node. If it never returns, kill the process: its next starts search for the slot")]
+        + "The groups of its shard stand still on this node. The node ends at Dike:Limits:MaxHandlerTime. "
+        + "If the handler only waits, kill the process: its next starts search for the slot")]
     public static partial void HandlerHangs(ILogger logger, string node, string machine, string method, string key, Slot slot, int group, string ring, int partition, TimeSpan duration);
+
+    [LoggerMessage(2420, LogLevel.Critical, "Node {Node} ends because of a handler, and must be started again. {Reason}")]
+    public static partial void RestartNeeded(ILogger logger, string node, string reason);
+
+    [LoggerMessage(2419, LogLevel.Error, "Node {Node} serves group {Group} again. {Reason}")]
+    public static partial void CommandUnfinished(ILogger logger, string node, int group, string reason);
 
     [LoggerMessage(2418, LogLevel.Warning, "Node {Node}: {Machine}.{Method} on key '{Key}' of ring {Ring} has run for {Duration}, "
         + "and the groups of its shard wait. The handler is slow, or the host is busy. If it hangs, event 2407 follows")]

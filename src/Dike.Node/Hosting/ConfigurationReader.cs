@@ -91,6 +91,7 @@ internal sealed class ConfigurationReader(DikeNodeOptions options) : SectionRead
         ["MaxFrameBytes"] = Size(value => limits.MaxFrameBytes = value),
         ["MaxCommandBytes"] = Size(value => limits.MaxCommandBytes = value),
         ["MaxTimers"] = Number(value => limits.MaxTimers = value),
+        ["MaxHandlerTime"] = Time(value => limits.MaxHandlerTime = value),
         ["IdempotencyRetention"] = Time(value => limits.IdempotencyRetention = value),
         ["MaxIdempotencyBytes"] = Size(value => limits.MaxIdempotencyBytes = value),
         ["MaxOutboxBytes"] = Size(value => limits.MaxOutboxBytes = value),

@@ -93,7 +93,7 @@ internal sealed record ReplayCheck(GroupId Group, int Partition, Slot Slot, long
         {
             if (BatchCodec.SkippedSlot(batch) is { } skipped)
             {
-                applier.Skipped.Learn(skipped, batch.First, applier.Applied);
+                applier.Skipped.Learn(skipped, batch, applier.Applied);
             }
         }
 

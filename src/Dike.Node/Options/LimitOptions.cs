@@ -41,6 +41,12 @@ public sealed class LimitOptions
     public int MaxTimers { get => _maxTimers ?? 1 << 20; set => _maxTimers = value; }
 
     /// <summary>
+    /// The processor time after which a command, query or procedure counts as endless. The node then ends, so that its supervisor restarts it.
+    /// A command at which all replicas have ended is rejected. Time in which the machine is starved does not count. 1 s to 24 h. Default: 15 s.
+    /// </summary>
+    public TimeSpan MaxHandlerTime { get; set; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>
     /// How long an idempotency key is kept after its first call, unless that asks for less. The leader's value applies. 1 min to 365 days.
     /// Default: 24 h.
     /// </summary>

@@ -178,6 +178,7 @@ internal sealed class OptionsCheck(DikeNodeOptions options)
         int frame = hasFrame ? limits.MaxFrameBytes : LargestFrame;
         Range("Dike:Limits:MaxCommandBytes", limits.MaxCommandBytes, 1 << 10, frame / 2, " (at most half of MaxFrameBytes)");
         Range("Dike:Limits:MaxTimers", limits.MaxTimers, 0, 1 << 24);
+        Range("Dike:Limits:MaxHandlerTime", limits.MaxHandlerTime, TimeSpan.FromSeconds(1), TimeSpan.FromDays(1));
         Range("Dike:Limits:IdempotencyRetention", limits.IdempotencyRetention, TimeSpan.FromMinutes(1), TimeSpan.FromDays(365));
         Range("Dike:Limits:MaxIdempotencyBytes", limits.MaxIdempotencyBytes, 4 << 10, 1 << 30);
         Range("Dike:Limits:MaxOutboxBytes", limits.MaxOutboxBytes, 4 << 10, 1 << 30);

@@ -49,7 +49,13 @@ internal class NodePlatform(TimeProvider time) : ClientPlatform(time)
     /// <summary>Stops a node that the cluster has refused. A virtual process just ends, because a planned stop needs threads.</summary>
     public virtual void OnRefused(Action stop) => stop();
 
+    /// <summary>Ends a node so that its supervisor starts it again. A virtual one stays halted, and shows the cause to its test.</summary>
+    public virtual void OnBeyondRepair(Action end) => end();
+
     public virtual IFileSystem OpenFiles() => new SystemFileSystem();
+
+    /// <returns>Null if there is none.</returns>
+    public virtual ICrashMemory? OpenCrashMemory(string directory) => MappedMemory.TryOpen(Path.Combine(directory, "finished.map"));
 
     /// <exception cref="DikeConfigurationException">The address is wrong or in use.</exception>
     public virtual IBoundPort Bind(string address, DikeListener? bound) => new TcpPort(bound ?? DikeListener.Bind(address));

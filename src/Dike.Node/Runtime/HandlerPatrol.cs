@@ -18,6 +18,9 @@ internal sealed class HandlerPatrol(
     private readonly ManualResetEvent _stop = new(false);
     private Task _looking = Task.CompletedTask;
 
+    /// <summary>Also called in each interval, on the patrol's thread.</summary>
+    public Action? OnLook { get; init; }
+
     /// <summary>On a thread of its own: one of the pool spins after each look, which took a node under load a tenth of its time.</summary>
     public void Start() => _looking = Task.Factory.StartNew(Look, CancellationToken.None, TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously, TaskScheduler.Default);
 
@@ -35,13 +38,13 @@ internal sealed class HandlerPatrol(
         // An operator can do nothing about a slow command of Dike's own directory.
         foreach (HandlerCall call in Overdue(_slow).Where(call => call.Group.Group != GroupId.Directory))
         {
-            NodeLog.HandlerIsSlow(logger, node, call.Machine.Name, MethodOf(call), call.Key, call.Group.Ring, grace + electionTimeout);
+            NodeLog.HandlerIsSlow(logger, node, call.Machine.Name, call.MethodName(), call.Key, call.Group.Ring, grace + electionTimeout);
         }
 
         foreach (HandlerCall call in Overdue(_hung))
         {
             NodeLog.HandlerHangs(
-                logger, node, call.Machine.Name, MethodOf(call), call.Key, call.Slot, call.Group.Group.Value, call.Group.Ring, call.Group.Partition,
+                logger, node, call.Machine.Name, call.MethodName(), call.Key, call.Slot, call.Group.Group.Value, call.Group.Ring, call.Group.Partition,
                 grace + (HungAfter * electionTimeout));
         }
     }
@@ -51,13 +54,12 @@ internal sealed class HandlerPatrol(
 
     private static IEnumerable<HandlerCall> Overdue(HandlerWatch[] watches) => watches.Select(watch => watch.Look()).OfType<HandlerCall>();
 
-    private static string MethodOf(HandlerCall call) => call.Machine.Find(call.Method)?.Name ?? call.Method.ToString("x8", null);
-
     private void Look()
     {
         while (!_stop.WaitOne(interval))
         {
             LookOnce();
+            OnLook?.Invoke();
         }
     }
 }

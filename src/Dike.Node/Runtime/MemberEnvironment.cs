@@ -37,6 +37,11 @@ internal sealed class MemberEnvironment
 
     public required IMarkStore Marks { get; init; }
 
+    public FinishedSlots Finished { get; init; } = new(memory: null, boot: 0);
+
+    /// <inheritdoc cref="ShardSetup.EndNode"/>
+    public Action<Exception> EndNode { get; init; } = static _ => { };
+
     /// <summary>Writes the marks for which a full disk had no space.</summary>
     public required Action RetryMarks { get; init; }
 

@@ -61,6 +61,8 @@ internal sealed class MemberRuntime : IAsyncDisposable
 
     public required NodeRecords Records { get; init; }
 
+    public required ICrashMemory? CrashMemory { get; init; }
+
     /// <summary>Opens the journal, recovers every group's state from it, and makes the shard; nothing runs yet.</summary>
     /// <exception cref="DikeStorageException">The journal is damaged, belongs to another node, or cannot be read.</exception>
     /// <exception cref="DikeConfigurationException">This build would misread the data, or change what its commands came to.</exception>
@@ -162,7 +164,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         await Threads.EndAsync().ConfigureAwait(false);
         try
         {
-            await EndDataAsync().ConfigureAwait(false);
+            await (Threads.IsAbandoned ? AbandonDataAsync() : EndDataAsync()).ConfigureAwait(false);
         }
         finally
         {
@@ -178,11 +180,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         // The turn that runs may still append, but nothing of it leaves: the sockets are cut. What the journal has not begun to write is dropped.
         await _loop.EndAsync().ConfigureAwait(false);
         await Threads.EndAsync().ConfigureAwait(false);
-        await _snapshots.EndAsync().ConfigureAwait(false);
-
-        // A disk that hangs may be the reason for the end.
-        await Task.WhenAny(Task.WhenAll(_probe.EndAsync(), _reads.EndAsync()), Task.Delay(ProbePatience, _loop.Platform.Time)).ConfigureAwait(false);
-        _store.Abandon();
+        await AbandonDataAsync().ConfigureAwait(false);
         await EndLinksAsync().ConfigureAwait(false);
     }
 
@@ -199,6 +197,15 @@ internal sealed class MemberRuntime : IAsyncDisposable
 
     /// <summary>The stop must not continue within the shard's turn.</summary>
     private void Complete(TaskCompletionSource done) => _ = _loop.Platform.RunAsync(() => Task.FromResult(done.TrySetResult()));
+
+    private async Task AbandonDataAsync()
+    {
+        await _snapshots.EndAsync().ConfigureAwait(false);
+
+        // A disk that hangs may be the reason for the end.
+        await Task.WhenAny(Task.WhenAll(_probe.EndAsync(), _reads.EndAsync()), Task.Delay(ProbePatience, _loop.Platform.Time)).ConfigureAwait(false);
+        _store.Abandon();
+    }
 
     private async Task EndDataAsync()
     {
@@ -227,7 +234,12 @@ internal sealed class MemberRuntime : IAsyncDisposable
     private async Task EndLinksAsync()
     {
         Shard.Close();
-        Records.Dispose();
+        CrashMemory?.Dispose();
+        if (!Threads.IsAbandoned)
+        {
+            Records.Dispose();
+        }
+
         await _patrol.DisposeAsync().ConfigureAwait(false);
         await _caller.DisposeAsync().ConfigureAwait(false);
         await _dialers.DisposeAsync().ConfigureAwait(false);
@@ -243,13 +255,26 @@ internal sealed class MemberRuntime : IAsyncDisposable
     private static PeerDialers MakeDialers(NodeParts parts) =>
         new(parts.Local, parts.Addresses, seed => new PeerDialer(seed, parts.Acceptor, parts.Addresses, parts.Limits, parts.Boots, parts.Logger));
 
-    private static HandlerPatrol MakePatrol(NodeParts parts, Shard shard, RunningHandler onLoop)
+    private static HandlerPatrol MakePatrol(NodeParts parts, Shard shard, RunningHandler onLoop, ShardThreads threads)
     {
         RunningHandler[] handlers = [onLoop, .. shard.ApplyShards.Select(one => one.Running)];
         DikeNodeOptions options = parts.Options;
         return new HandlerPatrol(
-            parts.Files.Identity.Name, handlers, options.HeartbeatInterval, options.ElectionTimeout, parts.Logger, options.Grace);
+            parts.Files.Identity.Name, handlers, options.HeartbeatInterval, options.ElectionTimeout, parts.Logger, options.Grace)
+        {
+            OnLook = threads.LookForEndless,
+        };
     }
+
+    private static SnapshotRunner MakeSnapshots(
+        NodeParts parts, SnapshotFiles files, NodeRecords disk, IEnumerable<GroupId> recovered, Action<Exception, bool> onFailed) => new(
+        parts.Files.Identity.Name, files, parts.Queue, parts.Logger, error => onFailed(error, error is IOException or UnauthorizedAccessException))
+        {
+            Scheduler = parts.Options.Platform.DiskScheduler,
+            LoadThreads = parts.Options.Platform.HasThreads ? Environment.ProcessorCount : 1,
+            Records = disk,
+            Orphans = [.. files.ListGroups().Except(recovered)],
+        };
 
     private static MemberRuntime Make(
         NodeParts parts, ClusterMembership membership, NodeStore store, SnapshotFiles files, NodeRecords disk, BuildAdmission checks,
@@ -259,18 +284,13 @@ internal sealed class MemberRuntime : IAsyncDisposable
         string name = parts.Files.Identity.Name;
         var replies = new CancellationTokenSource();
         var marks = new ApplyMarks(parts.Files.Directory, parts.Files.Identity, parts.Queue, file => NodeLog.DocumentIgnored(parts.Logger, name, file));
-        var snapshots = new SnapshotRunner(name, files, parts.Queue, parts.Logger, error => onFailed(error, error is IOException or UnauthorizedAccessException))
-        {
-            Scheduler = options.Platform.DiskScheduler,
-            LoadThreads = options.Platform.HasThreads ? Environment.ProcessorCount : 1,
-            Records = disk,
-            Orphans = [.. files.ListGroups().Except(recovered.Keys)],
-        };
+        SnapshotRunner snapshots = MakeSnapshots(parts, files, disk, recovered.Keys, onFailed);
         var probe = new DiskProbe(name, parts.Files.Directory, parts.Queue, error => onFailed(error, error is IOException));
         var reads = new EntryReads(parts.Queue, options.Platform.DiskScheduler, error => onFailed(error, false));
         files.Rest = snapshots.Rest;
         var caller = new GroupClient(options, parts.Addresses.Find(name), membership.ClusterId);
         var threads = new ShardThreads(name, options, parts.Queue);
+        ICrashMemory? memory = options.Platform.OpenCrashMemory(parts.Files.Directory.Location);
         (Shard shard, ReplyRunner runner, RunningHandler running) = NodeComposition.MakeMember(options, ShardTuning.Of(options), new MemberEnvironment
         {
             Identity = parts.Files.Identity,
@@ -285,6 +305,8 @@ internal sealed class MemberRuntime : IAsyncDisposable
             Snapshots = snapshots,
             Marks = marks,
             RetryMarks = marks.WriteLate,
+            Finished = new FinishedSlots(memory, parts.Files.Identity.Boot),
+            EndNode = error => options.Platform.OnBeyondRepair(() => onFailed(error, false)),
             RunAside = reads.Run,
             RunShard = threads.Post,
             ProbeDisk = probe.Write,
@@ -303,11 +325,12 @@ internal sealed class MemberRuntime : IAsyncDisposable
             Platform = options.Platform,
         };
         PeerDialers dialers = MakeDialers(parts);
-        HandlerPatrol patrol = MakePatrol(parts, shard, running);
+        HandlerPatrol patrol = MakePatrol(parts, shard, running, threads);
         return new MemberRuntime(store, marks, checks, snapshots, reads, probe, parts.Queue, shard, loop, patrol, caller, dialers, replies)
         {
             Replies = runner,
             Threads = threads,
+            CrashMemory = memory,
             Records = disk,
         };
     }

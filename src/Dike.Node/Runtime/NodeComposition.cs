@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using Dike.Node.Diagnostics;
 using Dike.Node.Directory;
 using Dike.Node.Groups;
@@ -27,12 +26,10 @@ internal static class NodeComposition
     /// <summary>Wires a member. Nothing runs until the host gives the shard its turns.</summary>
     public static ComposedMember MakeMember(DikeNodeOptions options, ShardTuning tuning, MemberEnvironment host)
     {
-        string name = host.Identity.Name;
         ILogger logger = new Dike.Security.PlainTextLogger(host.Loggers.CreateLogger(NodeLog.Category));
-        Func<RunningHandler> watch = WatchHandlers(options, name, logger);
+        Func<RunningHandler> watch = WatchHandlers(options, host.Identity.Name, logger);
         RunningHandler running = watch();
-        ImmutableArray<ApplyShard> shards = [.. Enumerable.Range(0, options.ShardCount).Select(index => new ApplyShard(index, watch()))];
-        var telemetry = new NodeTelemetry(name, options.Platform.Time);
+        var telemetry = new NodeTelemetry(host.Identity.Name, options.Platform.Time);
         ReplyRunner replies = MakeReplies(options, host, logger, telemetry);
         EffectRunner effects = MakeEffects(options, host, logger, telemetry);
         options.StateMachines.LimitCaches(new ProcessHeap().Limit, options.Platform.Time, options.EvictsNow);
@@ -68,8 +65,10 @@ internal static class NodeComposition
             DiskProbeInterval = options.DiskProbeInterval ?? options.ElectionTimeout / 2,
             ProbeDisk = host.ProbeDisk,
             Marks = host.Marks,
+            Finished = host.Finished,
+            EndNode = host.EndNode,
             Running = running,
-            Shards = shards,
+            Shards = [.. Enumerable.Range(0, options.ShardCount).Select(index => new ApplyShard(index, watch()))],
             RunShard = host.RunShard,
             Snapshots = host.Snapshots,
             Replies = replies,

@@ -143,6 +143,7 @@ internal sealed class NodeRuntime : IAsyncDisposable
     /// <summary>The part of a clean stop in which the node still runs.</summary>
     public async Task RetireAsync()
     {
+        Parts.Acceptor.TellClients(Dike.Wire.CallResult.Farewell);
         if (Volatile.Read(ref _member) is { } leading)
         {
             long start = _options.Platform.Time.GetTimestamp();
@@ -349,7 +350,11 @@ internal sealed class NodeRuntime : IAsyncDisposable
                 error)
             : error;
         bool isFirst = NoteFailure(reason);
-        if (isFirst && isMemory)
+        if (isFirst && error is RestartNeededException)
+        {
+            NodeLog.RestartNeeded(_parts.Logger, name, error.Message);
+        }
+        else if (isFirst && isMemory)
         {
             MemoryLog.Exhausted(_parts.Logger, name, "stops", error);
         }

@@ -8,10 +8,31 @@ internal sealed class ShardThreads(string node, DikeNodeOptions options, ShardQu
     [ThreadStatic]
     private static bool s_isShard;
 
+    private readonly TaskCompletionSource _abandoned = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Worker[] _workers = [];
+    private EndlessWatch[] _watches = [];
 
-    public void Start(IEnumerable<ApplyShard> shards) =>
+    /// <summary>Whether a thread is in a handler that never ends. What that thread could still touch must not be closed.</summary>
+    public bool IsAbandoned => _abandoned.Task.IsCompleted;
+
+    public void Start(IReadOnlyList<ApplyShard> shards)
+    {
+        int looksPerSample = (int)Math.Ceiling(TimeSpan.FromMilliseconds(500) / options.HeartbeatInterval);
+        _watches = [.. shards.Select(shard => new EndlessWatch(shard.Running, options.Limits.MaxHandlerTime, looksPerSample))];
         _workers = [.. shards.Select(shard => new Worker($"Dike shard {shard.Index} {node}", shard, queue))];
+    }
+
+    /// <summary>Tells the loop of a handler that has used up its time. Call it once per heartbeat interval, from one thread.</summary>
+    public void LookForEndless()
+    {
+        foreach (EndlessWatch watch in _watches)
+        {
+            if (watch.Look() is var (running, number))
+            {
+                queue.Post(new HandlerIsEndless(running, number, options.Limits.MaxHandlerTime, () => _abandoned.TrySetResult()));
+            }
+        }
+    }
 
     /// <summary>Called within a turn. See <see cref="WakeBefore"/> for when the thread starts.</summary>
     public void Post(ApplyShard shard)
@@ -36,8 +57,8 @@ internal sealed class ShardThreads(string node, DikeNodeOptions options, ShardQu
         return write(mayWrite && !s_isShard);
     };
 
-    /// <summary>Waits for the rounds that run.</summary>
-    public Task EndAsync() => Task.WhenAll(_workers.Select(worker => worker.EndAsync()));
+    /// <summary>Waits for the rounds that run, unless one never ends.</summary>
+    public Task EndAsync() => Task.WhenAny(Task.WhenAll(_workers.Select(worker => worker.EndAsync())), _abandoned.Task);
 
     private async Task ReturnLaterAsync(ApplyShard shard)
     {
@@ -52,8 +73,7 @@ internal sealed class ShardThreads(string node, DikeNodeOptions options, ShardQu
         private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
         private bool _isEnding;
 
-        public Worker(string name, ApplyShard shard, ShardQueue queue) =>
-            new Thread(() => Run(shard, queue)) { Name = name, IsBackground = true }.Start();
+        public Worker(string name, ApplyShard shard, ShardQueue queue) => DeepStack.Start(name, () => Run(shard, queue));
 
         public bool IsDue { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 

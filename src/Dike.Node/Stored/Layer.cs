@@ -73,9 +73,9 @@ internal sealed class Layer(GroupKeys keys, LayerPlace place)
     public IEnumerable<PackedRecord> Scan(byte[] first, byte[] end) =>
         LayerScan.All(keys, () => PartsOf(Chain), first, end).Where(record => !record.Value.IsEmpty);
 
-    /// <summary>The same from the last record to the first. Valid until the layer changes.</summary>
-    public IEnumerable<PackedRecord> ScanBack(byte[] first, byte[] end) =>
-        BackwardScan.All(keys, () => PartsOf(Chain), first, end).Where(record => !record.Value.IsEmpty);
+    /// <summary>The same with deletions, and in either order. Valid until the layer changes.</summary>
+    public IEnumerable<PackedRecord> ScanWithDeletions(byte[] first, byte[] end, bool isDescending) =>
+        isDescending ? BackwardScan.All(keys, () => PartsOf(Chain), first, end) : LayerScan.All(keys, () => PartsOf(Chain), first, end);
 
     /// <summary>The changes to a lower layer that the caller holds, deletions included.</summary>
     public IEnumerable<PackedRecord> ChangesTo(Layer lower, byte[] end) =>

@@ -75,6 +75,10 @@ internal static class GroupMessageCodec
                 Write(writer, answer.Question);
                 writer.Bool(answer.HasApplied);
                 break;
+            case SlotReport stuck:
+                writer.Int64(stuck.Slot.Value);
+                writer.Bool(stuck.HasApplied);
+                break;
             default:
                 throw new InvalidOperationException($"{message.Kind} has no bytes");
         }
@@ -100,6 +104,7 @@ internal static class GroupMessageCodec
             GroupMessageKind.LogCutAsked => new LogCutAsked(new Slot(reader.Int64())),
             GroupMessageKind.SkipAsked => ReadSkip(ref reader),
             GroupMessageKind.SkipAnswered => new SkipAnswered(ReadSkip(ref reader), reader.Bool()),
+            GroupMessageKind.SlotReport => new SlotReport(new Slot(reader.Int64()), reader.Bool()),
             _ => throw new InvalidFrameException($"group message of unknown kind {kind}"),
         };
         return message.Invalid() is { } reason ? throw new InvalidFrameException($"{message.Kind}: {reason}") : message;

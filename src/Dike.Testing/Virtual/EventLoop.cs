@@ -46,15 +46,11 @@ internal sealed class EventLoop(DateTimeOffset start, int seed)
     }
 
     /// <summary>Runs the pump on a new thread, which owns the loop. Without a synchronization context awaits continue inline.</summary>
-    public Task RunAsync(Action pump) => Task.Factory.StartNew(
-        () =>
-        {
-            _thread = Environment.CurrentManagedThreadId;
-            pump();
-        },
-        CancellationToken.None,
-        TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously,
-        TaskScheduler.Default);
+    public Task RunAsync(Action pump) => Node.DeepStack.RunAsync("Dike test cluster", () =>
+    {
+        _thread = Environment.CurrentManagedThreadId;
+        pump();
+    });
 
     /// <summary>No event runs any more, so every thread is foreign from now on.</summary>
     public void End() => _thread = 0;

@@ -30,6 +30,8 @@ internal sealed class VirtualDisk(DeterministicRandom random) : IFileSystem
     /// <summary>Null until a process has opened it.</summary>
     public VirtualRecords? Records { get; private set; }
 
+    public VirtualCrashMemory CrashMemory { get; set; } = new();
+
     /// <summary>It has no log of its own, so any end of a process loses what was not flushed.</summary>
     public VirtualRecords OpenRecords()
     {
@@ -41,6 +43,7 @@ internal sealed class VirtualDisk(DeterministicRandom random) : IFileSystem
     /// <summary>Each directory forgets any number of its last unsynced changes.</summary>
     public void LosePower()
     {
+        CrashMemory = new();
         foreach (IGrouping<string?, NameChange> directory in _unsynced.GroupBy(change => change.Directory))
         {
             IEnumerable<NameChange> lost = directory.Reverse().Take(random.Next(directory.Count() + 1));

@@ -65,7 +65,13 @@ internal sealed class VirtualProcess(string host, EventLoop loop, VirtualNetwork
 
     public override void OnRefused(Action stop) => Post(TimeSpan.Zero, Exit ?? Kill);
 
+    public override void OnBeyondRepair(Action end)
+    {
+    }
+
     public override IFileSystem OpenFiles() => Disk!;
+
+    public override ICrashMemory OpenCrashMemory(string directory) => Disk!.CrashMemory;
 
     public override IBoundPort Bind(string address, DikeListener? bound) => network.Bind(this, address);
 

@@ -126,6 +126,8 @@ internal static class AnswerJudge
                 MayBeApplied = true,
             },
             CallStatus.LeadershipLost => new Verdict(VerdictKind.TryElsewhere) { Note = "lost the leadership while it had the command", MayBeApplied = true },
+            CallStatus.ReplyElsewhere when !call.IsCommand =>
+                new Verdict(VerdictKind.Redirect) { Hint = message, Note = $"leads, and has passed it to '{message}'", IsFromLeader = true },
             CallStatus.ReplyElsewhere =>
                 new Verdict(VerdictKind.Redirect) { Hint = message, Note = $"applied it, says '{message}' has the reply", MayBeApplied = true, IsFromLeader = true },
             CallStatus.Expired => new Verdict(VerdictKind.AwaitDeadline) { Note = "found the deadline passed", MayBeApplied = outcome == Outcome.Unknown },

@@ -165,7 +165,7 @@ internal sealed class CallFlow(
                 Pause(call, now);
                 break;
             case VerdictKind.End:
-                if (verdict.IsFromLeader)
+                if (verdict.IsFromLeader && call.PassedTo != link.NodeName)
                 {
                     routes.LearnLeader(call.Group, link.NodeName!);
                 }
@@ -186,8 +186,8 @@ internal sealed class CallFlow(
         return true;
     }
 
-    /// <summary>The link has ended: what was in flight on it must go elsewhere.</summary>
-    public void OnDown(NodeLink link, TimeSpan now, bool isUnreadable)
+    /// <summary>The link has ended: what was in flight on it must go elsewhere, unless it may have crashed the node.</summary>
+    public void OnDown(NodeLink link, TimeSpan now, bool isUnreadable, bool hasCrashed)
     {
         foreach (PendingCall call in _inFlight.Values.Where(call => call.Link == link).ToArray())
         {
@@ -196,7 +196,14 @@ internal sealed class CallFlow(
             call.UnreadableAnswers += isUnreadable ? 1 : 0;
             call.Tried(link.NodeName!, $"the connection ended: {link.Problem}");
             routes.ForgetLeader(call.Group, link.NodeName!);
-            _waiting.Add(call);
+            if (hasCrashed && LongReads.MayHaveCrashed(call, now))
+            {
+                End(call, null, Fail.MayHaveCrashed(call, link));
+            }
+            else
+            {
+                _waiting.Add(call);
+            }
         }
 
         PlaceWaiting(now);
@@ -420,6 +427,7 @@ internal sealed class CallFlow(
         {
             call.HopsInRound++;
             call.Hint = hint;
+            call.PassedTo ??= verdict.IsFromLeader && !call.IsCommand ? hint : null;
             routes.LearnLeader(call.Group, verdict.IsFromLeader ? node : hint);
         }
 
@@ -573,7 +581,7 @@ internal sealed class CallFlow(
         long correlation = correlations.Next();
         TimeSpan left = call.Deadline - now + (MayBeExtended(call) ? ClientSettings.LongestPause : TimeSpan.Zero);
         int timeoutMs = (int)Math.Max(1, left.TotalMilliseconds);
-        Frame frame = CallFrames.Of(call, request, correlation, placement.Group, timeoutMs);
+        Frame frame = CallFrames.Of(call, request, correlation, placement.Group, timeoutMs, LongReads.PassOf(call, link));
         if (frame is Call large && Fail.IfTooLarge(large, link.MaxFrameBytes, nameof(Call.Arguments)) is Exception tooLarge)
         {
             End(call, null, tooLarge);

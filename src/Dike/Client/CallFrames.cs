@@ -5,7 +5,7 @@ namespace Dike.Client;
 /// <summary>Makes the frame of one attempt of a call.</summary>
 internal static class CallFrames
 {
-    public static Frame Of(PendingCall call, CallRequest request, long correlation, int group, int timeoutMs) => request switch
+    public static Frame Of(PendingCall call, CallRequest request, long correlation, int group, int timeoutMs, ReadPass pass) => request switch
     {
         KeyedRequest keyed => new Call(
             correlation,
@@ -22,7 +22,7 @@ internal static class CallFrames
             keyed.Arguments)
         {
             MaxStalenessMs = BoundOf(keyed),
-            Extras = Watches.ExtrasOf(keyed, timeoutMs),
+            Extras = pass == ReadPass.None ? Watches.ExtrasOf(keyed, timeoutMs) : (keyed.Extras ?? CallExtras.Empty) with { Pass = pass },
             Scan = keyed.Aim?.Scan,
         },
         CreateRingRequest ring => new CreateRing(correlation, ring.Name, ring.Machine, ring.Partitions, ring.Replicas, timeoutMs),

@@ -98,7 +98,7 @@ internal sealed class ClientCore
         {
             // An endpoint that answers the handshake in another protocol is not a node.
             _links.Down(link, now, reason, isRefused: isUnreadable && link.State == LinkState.Greeting);
-            AfterDown(link, now, isUnreadable);
+            AfterDown(link, now, isUnreadable, hasCrashed: link.WouldCrash && !isUnreadable);
         }
     }
 
@@ -118,6 +118,9 @@ internal sealed class ClientCore
                 break;
             case Refused refused when link.State == LinkState.Greeting:
                 Cut(link, now, ProtocolRefusal.Explain(refused.Reason, isClient: true), isRefused: !Refused.IsTransient(refused.Reason));
+                break;
+            case CallResult { Correlation: 0, Code: CallResult.StoppingCode } when link.State == LinkState.Ready:
+                link.WouldCrash = false;
                 break;
             case CallResult result when link.State == LinkState.Ready:
                 OnAnswer(link, result.Correlation, result, now);
@@ -231,10 +234,10 @@ internal sealed class ClientCore
         AfterDown(link, now);
     }
 
-    private void AfterDown(NodeLink link, TimeSpan now, bool isUnreadable = false)
+    private void AfterDown(NodeLink link, TimeSpan now, bool isUnreadable = false, bool hasCrashed = false)
     {
         _refresh.OnDown(link);
-        _calls.OnDown(link, now, isUnreadable);
+        _calls.OnDown(link, now, isUnreadable, hasCrashed);
         WireFormat.Require(link.State != LinkState.Down || link.Awaiting == 0);
         _links.SetDue(now, _alarm);
     }

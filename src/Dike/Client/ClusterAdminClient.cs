@@ -201,12 +201,14 @@ internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, A
     {
         List<PartitionCheck> checks = [];
         RingRoute[] rings = await RingsAsync(ring, cancellationToken).ConfigureAwait(false);
+        var comparisons = await LogComparisons.OfAsync(admin, rings, cancellationToken).ConfigureAwait(false);
         foreach (RingRoute route in rings)
         {
-            // Several at once, because each waits for its deadline if a member is down.
+            // Several at once, because each waits for a while if a member is down.
             foreach (int[] batch in Enumerable.Range(0, route.Partitions.Length).Chunk(8))
             {
-                checks.AddRange(await Task.WhenAll(batch.Select(one => CheckAsync(route, one, cancellationToken))).ConfigureAwait(false));
+                IEnumerable<Task<PartitionCheck>> running = batch.Select(one => CheckAsync(route, one, comparisons, cancellationToken));
+                checks.AddRange(await Task.WhenAll(running).ConfigureAwait(false));
                 progress?.Report(checks.Count);
             }
         }
@@ -227,18 +229,9 @@ internal sealed class ClusterAdminClient(ClientShell shell, TimeProvider time, A
         return name;
     }
 
-    private async Task<PartitionCheck> CheckAsync(RingRoute ring, int partition, CancellationToken cancellationToken)
+    private async Task<PartitionCheck> CheckAsync(RingRoute ring, int partition, LogComparisons comparisons, CancellationToken cancellationToken)
     {
-        IEnumerable<ReplicaCheck> rows;
-        try
-        {
-            rows = await admin.CompareReplicasAsync(ring.Name, partition, cancellationToken).ConfigureAwait(false);
-        }
-        catch (DikeException error) when (error is DikeUnavailableException or DikeTimeoutException)
-        {
-            rows = ring.Partitions[partition].Members.Select(member => new ReplicaCheck(member, null, null));
-        }
-
+        IReadOnlyList<ReplicaCheck> rows = await comparisons.CompareAsync(ring, partition).ConfigureAwait(false);
         return new PartitionCheck
         {
             Ring = ring.Name,

@@ -286,6 +286,12 @@ internal static class Fail
         return $"node '{welcome.NodeName}' belongs to cluster {welcome.ClusterId}, this client speaks to cluster {name}{clusterId} ({witness})";
     }
 
+    public static DikeException MayHaveCrashed(PendingCall call, NodeLink link) => new DikeUnavailableException(
+        $"{Name(call)} had no answer when its connection to node '{link.NodeName}' broke. It may have crashed that node, so no other node was asked. "
+        + $"{Unchanged} Read that node's log before you repeat it.",
+        call.RetryId,
+        call.OutcomeIfNotNow);
+
     /// <summary>Every attempt was certainly not applied: names each member, or each endpoint while no member is known, and what is known of it.</summary>
     public static DikeException Unavailable(PendingCall call, IReadOnlyList<string> members, LinkTable links, RouteCache routes, bool isTransient)
     {

@@ -34,6 +34,9 @@ internal sealed class NodeLink(string address)
     /// <summary>The highest feature level that the node's build supports.</summary>
     public int FeatureLevel { get; set; }
 
+    /// <summary>Whether the end of the current connection would mean that the node has crashed, because it has announced no stop.</summary>
+    public bool WouldCrash { get; set; }
+
     /// <summary>Whether the node waited for a restore when this link was made.</summary>
     public bool AwaitsRestore { get; set; }
 

@@ -76,6 +76,12 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     /// <summary>When it was first sent under its present id.</summary>
     public TimeSpan FirstSentAt { get; private set; }
 
+    /// <summary>When its last attempt was sent.</summary>
+    public TimeSpan SentAt { get; private set; }
+
+    /// <summary>The follower to which the leader has passed this read, or null.</summary>
+    public string? PassedTo { get => _retries?.PassedTo; set => Retry.PassedTo = value; }
+
     /// <summary>Not placed before this time.</summary>
     public TimeSpan NotBefore { get => _retries?.NotBefore ?? TimeSpan.Zero; set => Retry.NotBefore = value; }
 
@@ -189,6 +195,7 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
         Link = link;
         Correlation = correlation;
         Group = group;
+        SentAt = now;
         if (Attempts == 0)
         {
             FirstSentAt = now;
@@ -244,6 +251,8 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
         public TimeSpan NotBefore { get; set; }
 
         public string? Hint { get; set; }
+
+        public string? PassedTo { get; set; }
 
         public int HopsInRound { get; set; }
 

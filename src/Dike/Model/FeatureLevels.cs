@@ -163,6 +163,19 @@ internal static class FeatureLevels
 
     /// <summary>A leader logs the end of a ticket for which no caller waits.</summary>
     public const int LapsedTickets = 9;
+
+    /// <summary>A procedure's limits count the keys that it holds, the values that it gets, and each thing that its steps leave.</summary>
+    public const int CountedCosts = 9;
+
+    /// <summary>The members of a group reject a command that none of them can finish, without an operator.</summary>
+    public const int UnfinishedCommands = 9;
+
+    /// <summary>A leader passes long read-only procedures on to a follower. Only those two nodes and the client need it.</summary>
+    public const int PassedReports = 9;
+
+    /// <summary>A node tells its clients that it stops as planned. Only that node needs it.</summary>
+    public const int Farewells = 9;
+
     /// <summary>A node captures only chosen parts of a ring, for SQL and exports. Only that node needs it.</summary>
     public const int ChosenParts = 9;
 

@@ -22,6 +22,7 @@ internal sealed record CallExtras
 
     private const byte RetentionFlag = 1;
     private const byte OwnerFlag = 2;
+    private const byte PassFlag = 4;
     private const int OwnerBytes = 16;
     private const int TraceIdBytes = 16;
     private const int IdBytes = TraceIdBytes + 8;
@@ -57,6 +58,8 @@ internal sealed record CallExtras
 
     public Poll? Poll { get; init; }
 
+    public ReadPass Pass { get; init; }
+
     /// <summary>The layout of the arguments and of the wanted answer, if only the node has the migration methods between that and its own.</summary>
     public string? CallerSchema { get; init; }
 
@@ -64,6 +67,7 @@ internal sealed record CallExtras
     public int Bytes => (Scan?.Bytes ?? 0) + (Poll is null ? 0 : Poll.Bytes) + (HomePart is null ? 0 : sizeof(byte))
         + (IdempotencyKey is null ? 0 : sizeof(byte) + sizeof(uint) + Encoding.UTF8.GetByteCount(IdempotencyKey))
         + (Retention is null ? 0 : sizeof(byte) + sizeof(long)) + (Owner is null ? 0 : sizeof(byte) + OwnerBytes)
+        + (Pass == ReadPass.None ? 0 : 3 * sizeof(byte))
         + (CallerSchema is null ? 0 : sizeof(byte) + sizeof(uint) + Encoding.UTF8.GetByteCount(CallerSchema))
         + (Trace == default ? 0 : (2 * sizeof(byte)) + IdBytes + sizeof(uint) + TraceState.Length);
 
@@ -81,7 +85,7 @@ internal sealed record CallExtras
         byte flags = reader.Byte();
         bool hasMore = (flags & MoreFlag) != 0;
         int more = hasMore ? reader.Byte() : 0;
-        if (flags == 0 || (hasMore && more is 0 or > (RetentionFlag | OwnerFlag)))
+        if (flags == 0 || (hasMore && more is 0 or > (RetentionFlag | OwnerFlag | PassFlag)))
         {
             throw new InvalidFrameException($"the flags {flags} at its end are unknown");
         }
@@ -98,12 +102,13 @@ internal sealed record CallExtras
             IsLookup = (flags & LookupFlag) != 0,
             Retention = (more & RetentionFlag) == 0 ? null : new TimeSpan(reader.Int64()),
             Owner = (more & OwnerFlag) == 0 ? null : reader.UInt128(),
+            Pass = (more & PassFlag) == 0 ? ReadPass.None : (ReadPass)reader.Byte(),
         };
     }
 
     public void WriteAfterScan(WireWriter writer)
     {
-        int more = (Retention is null ? 0 : RetentionFlag) | (Owner is null ? 0 : OwnerFlag);
+        int more = (Retention is null ? 0 : RetentionFlag) | (Owner is null ? 0 : OwnerFlag) | (Pass == ReadPass.None ? 0 : PassFlag);
         int flags = (IdempotencyKey is null ? 0 : KeyFlag) | (IsClaim ? ClaimFlag : 0) | (Trace == default ? 0 : TraceFlag)
             | (Poll is null ? 0 : PollFlag) | (CallerSchema is null ? 0 : SchemaFlag)
             | (HomePart is null ? 0 : HomeFlag) | (IsLookup ? LookupFlag : 0) | (more == 0 ? 0 : MoreFlag);
@@ -147,6 +152,11 @@ internal sealed record CallExtras
         {
             writer.UInt128(owner);
         }
+
+        if (Pass != ReadPass.None)
+        {
+            writer.Byte((byte)Pass);
+        }
     }
 
     public void WriteTrace(WireWriter writer)
@@ -175,6 +185,11 @@ internal sealed record CallExtras
         if (Owner is not null && (IdempotencyKey is null || isTransaction))
         {
             return "an owner needs a plain command with an idempotency key";
+        }
+
+        if (Pass != ReadPass.None && (Pass > ReadPass.Passed || !call.IsQuery || Poll is not null || Scan is not null))
+        {
+            return "only a plain query can be passed to a follower";
         }
 
         return IdempotencyKey is not null && (call.IsQuery || IdempotencyKey.Length == 0)

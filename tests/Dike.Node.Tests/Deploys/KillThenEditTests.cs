@@ -158,7 +158,7 @@ public sealed class KillThenEditTests
         {
             Assert.InRange(restarts, 0, 30);
             await run.WaitAsync(0.3);
-            await run.StartAsync(Old, run.Nodes);
+            await RebootAsync(run);
             await run.WaitAsync(2);
         }
 
@@ -177,7 +177,7 @@ public sealed class KillThenEditTests
         {
             Assert.InRange(restarts, 0, 30);
             await run.WaitAsync(0.3);
-            await run.StartAsync(Old, run.Nodes);
+            await RebootAsync(run);
             await run.WaitAsync(2);
         }
 
@@ -314,5 +314,16 @@ public sealed class KillThenEditTests
     {
         Edited(machines);
         machines.AcceptsAnyReplay = true;
+    }
+
+    /// <summary>After a restart of their machines, replicas do not reject a command by themselves.</summary>
+    private static Task RebootAsync(DeployScript run)
+    {
+        foreach (var node in run.Nodes)
+        {
+            node.Disk.CrashMemory = new();
+        }
+
+        return run.StartAsync(Old, run.Nodes);
     }
 }

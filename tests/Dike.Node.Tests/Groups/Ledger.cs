@@ -72,7 +72,7 @@ internal sealed class Ledger : IStateMachine<Ledger>
                 throw new InvalidOperationException("a query that throws");
             case ReadTooMuch:
                 // Above the greatest length of an array, so it fails on every machine however much memory that has.
-                call.Complete((long)new byte[call.Arguments.ReadUnmanaged<int>()].Length, Encode);
+                call.Complete((long)new string('x', call.Arguments.ReadUnmanaged<int>()).Length, Encode);
                 return;
             case ReadAndPoison:
                 call.EndOfArguments();

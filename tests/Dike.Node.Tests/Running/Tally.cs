@@ -53,9 +53,7 @@ public sealed partial class Tally
 
     /// <summary>What no replica can get over: not a result, but the end of the group.</summary>
     [Command]
-#pragma warning disable CA2201 // The very exception that the runtime reserves: a handler that meets it ends its group.
-    public Reply<long> Exhaust() => throw new OutOfMemoryException("planted by the test");
-#pragma warning restore CA2201
+    public Reply<long> Exhaust() => throw new TypeLoadException("planted by the test");
 
     /// <summary>Does not return until the test says so.</summary>
     [Command]

@@ -53,6 +53,7 @@ public sealed class GroupMessageCodecTests
         new("LogCutAsked", new LogCutAsked(new Slot(0x1122))),
         new("SkipAsked", new SkipAsked(new Slot(0x1122), 3)),
         new("SkipAnswered", new SkipAnswered(new SkipAsked(new Slot(0x1122), 3), HasApplied: true)),
+        new("SlotReport", new SlotReport(new Slot(0x1122), HasApplied: true)),
         new("SnapshotGone", new SnapshotBlocks(new Slot(0x1122), new UInt128(1, 2), 3, [])),
     ]);
 

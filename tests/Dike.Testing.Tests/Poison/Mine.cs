@@ -17,6 +17,17 @@ internal sealed partial class Mine
     }
 
     [Command]
+    public void StepOn(string fuse)
+    {
+        if (Fuses.Blows(fuse))
+        {
+            throw new InsufficientMemoryException();
+        }
+
+        _steps++;
+    }
+
+    [Command]
     public void Arm(CommandContext context) => context.After(this, TimeSpan.FromSeconds(1)).Step(true);
 
     [Command]

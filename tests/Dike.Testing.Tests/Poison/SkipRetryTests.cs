@@ -154,15 +154,21 @@ public sealed class SkipRetryTests
         }
     }
 
-    private static bool HasCrashed(VirtualNode node) => node.Shard?.Groups.All.Any(host => host.IsHalted) == true;
+    internal static Task RebootAsync(VirtualNode node)
+    {
+        node.Disk.CrashMemory = new();
+        return node.StartAsync();
+    }
 
-    /// <summary>Restarts nodes as a supervisor would, until all have a slot in quarantine, and skips that.</summary>
+    internal static bool HasCrashed(VirtualNode node) => node.Shard?.Groups.All.Any(host => host.IsHalted) == true;
+
+    /// <summary>Restarts machines until all have a slot in quarantine, and skips that. They cannot know that they have never applied it.</summary>
     private static async Task CrashAndSkipAsync(VirtualCluster cluster, IDikeClient client, int group)
     {
         while (!cluster.Nodes.All(node => node.ReplicaOf(group)?.Log.Loop.QuarantineReason is not null))
         {
             await cluster.Loop.DelayAsync(TimeSpan.FromMilliseconds(100));
-            await Task.WhenAll(cluster.Nodes.Where(HasCrashed).Select(node => node.StartAsync()));
+            await Task.WhenAll(cluster.Nodes.Where(HasCrashed).Select(RebootAsync));
         }
 
         await client.Admin.SkipAsync(group, cluster.Nodes[0].ReplicaOf(group)!.AppliedRing.Applied.Value + 1);
@@ -178,7 +184,7 @@ public sealed class SkipRetryTests
         Assert.DoesNotContain(true, cluster.Nodes.Select(HasCrashed));
     }
 
-    private static Task RunAsync(int nodes, Func<VirtualCluster, IDikeClient, Task> script)
+    internal static Task RunAsync(int nodes, Func<VirtualCluster, IDikeClient, Task> script)
     {
         var options = new DikeTestClusterOptions { Nodes = nodes }.Configure(node => node.StateMachines.SharesAll = true);
         return RunAsync(options.AddStateMachine<Mine>(mines => mines.Partitions = 2), script);

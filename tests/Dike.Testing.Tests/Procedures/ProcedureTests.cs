@@ -283,7 +283,7 @@ public sealed class ProcedureTests
             while (!bank.Cluster.Nodes.All(node => node.Replicas.Any(replica => replica.Log.Loop.QuarantineReason is not null)))
             {
                 await bank.PauseAsync(TimeSpan.FromMilliseconds(100));
-                await Task.WhenAll(bank.Cluster.Nodes.Where(HasCrashed).Select(node => node.StartAsync()));
+                await Task.WhenAll(bank.Cluster.Nodes.Where(HasCrashed).Select(Poison.SkipRetryTests.RebootAsync));
             }
 
             RingCore stuck = bank.Cluster.Replicas.First(replica => replica.Log.Loop.QuarantineReason is not null);

@@ -38,6 +38,15 @@ public sealed class SharedLogFormatTests
     }
 
     [Fact]
+    public void SkipUnfinished_HasTheStoredBytes()
+    {
+        GoldenFile.Matches("Rings/Formats/SkipUnfinished.hex", BatchCodec.Encode(Header, [LogEntry.Skip(0x1122, LogEntryKind.SkipUnfinished)]));
+
+        LogEntry read = Assert.Single(BatchCodec.Decode(GoldenFile.Read("Rings/Formats/SkipUnfinished.hex")).Entries);
+        Assert.Equal((LogEntryKind.SkipUnfinished, 0x1122), (read.Kind, read.SkippedSlot));
+    }
+
+    [Fact]
     public void RingChanges_HaveTheStoredBytes()
     {
         RingChange[] changes = [new(RingChangeKind.Join, CellarRing, Version: 2), new(RingChangeKind.Leave, TallyRing)];

@@ -7,8 +7,8 @@ namespace Dike.Node.Groups;
 /// <summary>Which calls a group refuses while memory is full. No handler may run before the log, so only keys and sizes can tell.</summary>
 internal static class Growth
 {
-    /// <summary>Enough to name an entry that is to be removed.</summary>
-    public const int SmallBytes = 256;
+    /// <inheritdoc cref="StepGrowth.SmallBytes"/>
+    public const int SmallBytes = StepGrowth.SmallBytes;
 
     /// <summary>A guess, because the end depends on deletes or an operator.</summary>
     private const long RetryTicks = 5 * TimeSpan.TicksPerSecond;
@@ -21,7 +21,13 @@ internal static class Growth
             return true;
         }
 
-        // Nothing tells which keys a procedure creates.
+        // Only its earlier runs tell what a procedure does. Its limits bound what the first one can add.
+        if (system is null && applier.Contract.FindProcedure(call.Method) is not null)
+        {
+            bool isKeeping = isCritical && applier.Keepers.Keeps(call.Method);
+            return applier.Keepers.Grows(call.Method) || isKeeping || call.Arguments.Length > SmallBytes;
+        }
+
         if (CallCheck.CommandsOf(call, system).Any(command => applier.Contract.FindProcedure(command.Method) is not null))
         {
             return true;

@@ -63,13 +63,17 @@ internal sealed class PendingQueries
         return false;
     }
 
-    /// <summary>The query that was found last waits for a transaction, and others go in front of it.</summary>
-    public void HoldBack(long readId)
+    /// <summary>A query that was passed waits for a transaction, and others go in front of it.</summary>
+    public void HoldBack(long readId) => _heldBack.Add(readId);
+
+    /// <summary>The query that was found last is not found again, unless it is held back and released.</summary>
+    public void Pass(long readId)
     {
         long first = _confirmed.Dequeue();
         Invariant.Require(first == readId, $"read {readId}, the first is {first}");
-        _heldBack.Add(readId);
     }
+
+    public bool TryFind(long readId, out PendingQuery query) => _byReadId.TryGetValue(readId, out query);
 
     /// <summary>Those that were held back are found again.</summary>
     public void Release()

@@ -25,6 +25,8 @@ internal sealed class Reader(Replica replica, AppliedRing applier, Leadership le
 
     public required EventReads Events { get; init; }
 
+    public required ReportQueue Reports { get; init; }
+
     /// <summary>Answers <see cref="ScanKind.InspectWork"/> for a key, at a time in ticks.</summary>
     public required Func<string, long, KeyWork> WorkOf { get; init; }
 
@@ -47,13 +49,15 @@ internal sealed class Reader(Replica replica, AppliedRing applier, Leadership le
     /// <param name="outputs">Where the answer goes, if it can be given at once.</param>
     public void Submit(CallTicket ticket, Call call, string? limit, Moment now, GroupOutputs outputs)
     {
-        bool isLocal = call.Consistency == Consistency.Stale && leadership.HasCaughtUp(applier.Applied);
+        bool isPassed = call.Extras is { Pass: ReadPass.Passed } && !leadership.IsLeader;
+        bool isLocal = (isPassed || call.Consistency == Consistency.Stale) && leadership.HasCaughtUp(applier.Applied);
         long arrivedAt = applier.Activity?.Now ?? 0;
         if (call.Scan?.ReadIndex > applier.Applied.Value)
         {
             outputs.Answers.Add((ticket, Answer.NoQuorum(ticket, $"it has applied slot {applier.Applied}, and the read index is {call.Scan.ReadIndex}")));
         }
-        else if (isLocal && call.MaxStalenessMs == 0 && !outputs.DefersUserCode && ticket.Budget?.IsCongested != true && !IsProcedure(call))
+        else if (isLocal && !isPassed && call.MaxStalenessMs == 0 && !outputs.DefersUserCode && ticket.Budget?.IsCongested != true
+            && !IsProcedure(call))
         {
             Run(ticket, call, arrivedAt, now, outputs);
         }
@@ -76,7 +80,12 @@ internal sealed class Reader(Replica replica, AppliedRing applier, Leadership le
         else
         {
             long readId = _queries.Add(ticket, call, now.MonotonicMs + call.TimeoutMs, arrivedAt);
-            if (isLocal && call.MaxStalenessMs == 0)
+            if (isPassed)
+            {
+                // Without any staleness, the leader confirms a read index after this read has arrived.
+                replica.ReadBounded(OnLane(readId), maxStalenessMs: 0, outputs.Paxos);
+            }
+            else if (isLocal && call.MaxStalenessMs == 0)
             {
                 _queries.Confirm(readId, Slot.None);
             }
@@ -112,29 +121,35 @@ internal sealed class Reader(Replica replica, AppliedRing applier, Leadership le
         }
 
         // A stopped replica answers nobody, not even who has waited since before: its state may hold a command that the group has skipped.
-        while (leadership.StoppedReason is null && _queries.TryFindReady(applier.Applied, out long readId, out PendingQuery query)
-            && !outputs.Defer())
+        while (leadership.StoppedReason is null && _queries.TryFindReady(applier.Applied, out long readId, out PendingQuery query))
         {
-            Invariant.Require(query.Through <= applier.Applied, $"confirmed through {query.Through}, applied {applier.Applied}");
-            if (query.DeadlineMs <= now.MonotonicMs)
+            long costMs = Reports.CostOf(query.Call, now);
+            if (costMs == 0 && outputs.Defer())
             {
-                outputs.Answers.Add((query.Ticket, Answer.Expired(query.Ticket)));
-            }
-            else if (query.Ticket.Budget?.IsCongested == true)
-            {
-                // Back-pressure: the query is looked at again after the next tick.
-                _awaitsRoom = true;
-                _queries.HoldBack(readId);
-                continue;
-            }
-            else if (!TryRun(readId, query, now, outputs))
-            {
-                _heldBackAt = applier.Applied;
-                _queries.HoldBack(readId);
-                continue;
+                break;
             }
 
-            _queries.TryRemove(readId, out _);
+            _queries.Pass(readId);
+            if (costMs == 0)
+            {
+                Serve(readId, query, now, outputs);
+            }
+            else if ((Reports.TryPass(query.Ticket, query.Call) ?? Reports.Add(readId, query, costMs, now)) is { } answer)
+            {
+                outputs.Answers.Add((query.Ticket, answer));
+                _queries.TryRemove(readId, out _);
+            }
+        }
+    }
+
+    /// <summary>Runs the next report if it is time. Call it last in a turn, after the commands and the other reads.</summary>
+    public void ServeReports(Moment now, GroupOutputs outputs)
+    {
+        while (leadership.StoppedReason is null && !outputs.AppliesLater
+            && Reports.TryFindNext(_queries, now, out long readId, out PendingQuery report) && !outputs.Defer())
+        {
+            Reports.Remove();
+            Serve(readId, report, now, outputs);
         }
     }
 
@@ -218,6 +233,30 @@ internal sealed class Reader(Replica replica, AppliedRing applier, Leadership le
         ready.RemoveAll(_isOwnRead ??= read => IsOwn(read.ReadId));
     }
 
+    private void Serve(long readId, in PendingQuery query, Moment now, GroupOutputs outputs)
+    {
+        Invariant.Require(query.Through <= applier.Applied, $"confirmed through {query.Through}, applied {applier.Applied}");
+        if (query.DeadlineMs <= now.MonotonicMs)
+        {
+            outputs.Answers.Add((query.Ticket, Answer.Expired(query.Ticket)));
+        }
+        else if (query.Ticket.Budget?.IsCongested == true)
+        {
+            // Back-pressure: the query is looked at again after the next tick.
+            _awaitsRoom = true;
+            _queries.HoldBack(readId);
+            return;
+        }
+        else if (!TryRun(readId, query, now, outputs))
+        {
+            _heldBackAt = applier.Applied;
+            _queries.HoldBack(readId);
+            return;
+        }
+
+        _queries.TryRemove(readId, out _);
+    }
+
     private void Run(CallTicket ticket, Call call, long arrivedAt, Moment now, GroupOutputs outputs)
     {
         if (applier.IsClosed && call.Purpose != CallPurpose.GroupQuestion)
@@ -250,17 +289,26 @@ internal sealed class Reader(Replica replica, AppliedRing applier, Leadership le
             return false;
         }
 
+        Reports.NoteQuery();
         Run(query.Ticket, query.Call, query.ArrivedAt, now, outputs);
         return true;
     }
 
     private bool TryRunProcedure(long readId, in PendingQuery query, Moment now, GroupOutputs outputs)
     {
-        StoredResult? result = applier.IsClosed
-            ? StoredResult.NotYet(applier.Applied, applier.ClosedReason)
-            : applier.Commands.Procedures.Read(query.Call, WaitId.OfRead(readId), clock.TimeOfQuery(now), outputs);
+        if (applier.IsClosed)
+        {
+            Reply(query.Ticket, query.Call, query.ArrivedAt, StoredResult.NotYet(applier.Applied, applier.ClosedReason), outputs);
+            return true;
+        }
+
+        ProcedureRunner procedures = applier.Commands.Procedures;
+        TimeSpan start = applier.PreciseNow;
+        var timeLeft = TimeSpan.FromMilliseconds(query.DeadlineMs - now.MonotonicMs);
+        StoredResult? result = procedures.Read(query.Call, WaitId.OfRead(readId), clock.TimeOfQuery(now), timeLeft, outputs);
         if (result is not null)
         {
+            Reports.NoteProcedure(query.Call.Method, procedures.LastCalls, applier.PreciseNow - start, now, outputs);
             ReportError(query.Call, result, outputs);
             Reply(query.Ticket, query.Call, query.ArrivedAt, result, outputs);
         }

@@ -20,7 +20,7 @@ internal sealed class GroupOrders(
     /// <summary>Has a quarantined slot count as rejected on all replicas. At the leader or, if there is none, at any replica.</summary>
     public string? Skip(Slot slot, GroupOutputs outputs) => !leadership.IsLeader && leadership.LeaderNode is { } leader
         ? $"This replica does not lead; ask {leader}."
-        : progress.Skips.Begin(slot, outputs);
+        : progress.Skips.Begin(slot, LogEntryKind.SkipSlot, outputs);
 
     /// <summary>Tries a slot again that is in quarantine here: the operator knows that something else has killed the process.</summary>
     public string? Retry(Slot slot, GroupOutputs outputs) =>

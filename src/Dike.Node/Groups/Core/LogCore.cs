@@ -67,9 +67,10 @@ internal sealed class LogCore
         Members = new GroupMembers(replica, applier.Description);
         Stored = new StoredLog(replica, options, read);
         var watch = new DivergenceWatch(Members.Here.Id, [.. Members.Current.Select(member => member.Id)], start.Refutation);
-        Loop = new ApplyLoop(replica, Stored, log, new ApplyGuard(start, recovered.Last), watch);
+        Loop = new ApplyLoop(replica, Stored, log, new ApplyGuard(start, start.LastSuspect(recovered.Last)), watch);
         Loop.Snapshots = Snapshots = new GroupSnapshots(replica, Loop, recovered.Snapshot, applier.Description.Group, applier.Type, options);
         Leadership = new Leadership(replica, Members);
+        Reports = new ReportPace(replica, Snapshots.AskForTurn);
         Proposer proposer = MakeProposer(applier, holder, options, host: null);
         Deploy = new GroupDeploy(replica, Loop, Snapshots, Leadership, options, start)
         {
@@ -84,11 +85,13 @@ internal sealed class LogCore
         Members.Keeper.Refuse = next => Deploy.Refuse(next) ?? (TryDrain(SteppedAtMs) ? null : "effects or consumers are still running");
         Move = new StoreMove(replica, Loop, Snapshots, proposer);
         _rings.Add(new RingCore(this, proposer, options, lane: 0));
+        var skips = new SkipPoll(replica, Loop, proposer, options);
         Progress = new Progress(replica, Loop, Members, Leadership, Snapshots, _rings)
         {
             Deploy = Deploy,
             Move = Move,
-            Skips = new SkipPoll(replica, Loop, proposer, options),
+            Skips = skips,
+            Unfinished = new UnfinishedVote(replica, Loop, skips, options),
         };
         Orders = new GroupOrders(replica, Members, Loop, Leadership, Progress, Snapshots);
         _turn = new LeaderTurn(_rings, Progress, Leadership, Resting);
@@ -106,6 +109,8 @@ internal sealed class LogCore
     public GroupSnapshots Snapshots { get; }
 
     public Leadership Leadership { get; }
+
+    public ReportPace Reports { get; }
 
     public GroupDeploy Deploy { get; }
 
@@ -140,7 +145,7 @@ internal sealed class LogCore
     /// <summary>Whether a tick would change nothing: a node with thousands of groups at rest steps none of them.</summary>
     public bool IsQuiet => Replica.IsQuiet && !(Leadership.IsLeader && Members.Keeper.IsBusy) && !Snapshots.IsBusy && !Loop.IsComparing
         && !_owesTick && !Deploy.IsBusy && !Move.IsBusy && !Progress.Skips.IsBusy && OutputGate is not { IsBusy: true }
-        && _rings.TrueForAll(static ring => ring.IsQuiet);
+        && !Progress.Unfinished.IsBusy && _rings.TrueForAll(static ring => ring.IsQuiet);
 
     /// <summary>Whether it only keeps up with a leader: no caller and no snapshot waits for it to apply.</summary>
     public bool IsPassiveFollower => !Leadership.IsLeader && !Snapshots.IsBusy && Leadership.HasCaughtUp(Loop.AppliedRing.Applied) && !Deploy.IsBusy
@@ -363,6 +368,7 @@ internal sealed class LogCore
         Move.Tick(outputs);
         Deploy.Tick();
         Progress.Skips.Tick(outputs);
+        Progress.Unfinished.Tick(outputs);
         foreach (RingCore ring in _rings)
         {
             ring.Split.Copy.Tick();
@@ -499,6 +505,7 @@ internal sealed class LogCore
         {
             ring.Indexes.EndTurn(outputs);
             ring.Reader.ServeWatches(now, ring.Of(outputs));
+            ring.Reader.ServeReports(now, ring.Of(outputs));
         }
 
         if (outputs.Paxos.ReadsReady.Count + outputs.Paxos.ReadsRefused.Count > 0)

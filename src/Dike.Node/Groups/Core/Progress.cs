@@ -22,6 +22,8 @@ internal sealed class Progress(
 
     public required SkipPoll Skips { get; init; }
 
+    public required UnfinishedVote Unfinished { get; init; }
+
     /// <summary>Whether this replica may lead as far as its node is concerned.</summary>
     public bool MayLead { get; set; } = true;
 
@@ -152,6 +154,9 @@ internal sealed class Progress(
                 break;
             case SkipAnswered answer:
                 Skips.Receive(from, answer);
+                break;
+            case SlotReport stuck:
+                Unfinished.Receive(from, stuck, outputs);
                 break;
             case SnapshotBlocks blocks:
                 snapshots.Receive(from, blocks, outputs);

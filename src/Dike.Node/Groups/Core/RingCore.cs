@@ -308,6 +308,7 @@ internal sealed class RingCore
     private Reader MakeReader(int lane) => new(Log.Replica, AppliedRing, Log.Leadership, Proposer.Clock)
     {
         Lane = lane,
+        Reports = new ReportQueue(Log.Replica, AppliedRing, Log.Leadership, Log.Reports, lane),
         Events = new EventReads(AppliedRing, Options.Cluster, Options.DurabilityOf(AppliedRing.Contract.Name)),
         WorkOf = (key, utcTicks) => Listing.Of(key, utcTicks),
         AttemptsOf = key => Outbox.ReportOn(key),

@@ -1,12 +1,13 @@
 using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Poison;
+using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Groups;
 
 /// <summary>
-/// Carries out an operator's skip, once every member has the slot in quarantine. A member that says so holds the slot for longer than the
+/// Carries out a skip, once every member has the slot in quarantine. A member that says so holds the slot for longer than the
 /// poll lasts. So none applies it while the skip is on its way, not even after a <c>dike retry</c>. Owned by <see cref="Progress"/>.
 /// </summary>
 internal sealed class SkipPoll(Replica replica, ApplyLoop loop, Proposer proposer, GroupOptions options)
@@ -24,7 +25,9 @@ internal sealed class SkipPoll(Replica replica, ApplyLoop loop, Proposer propose
     private int _ticks;
 
     /// <summary>Whether it needs ticks.</summary>
-    public bool IsBusy => _question is not null || loop.Hold.IsBusy;
+    public bool IsBusy => IsPolling || loop.Hold.IsBusy;
+
+    public bool IsPolling => _question is not null;
 
     /// <summary>Whether all members have agreed, so that this replica must lead although it is quarantined.</summary>
     public bool IsAgreed { get; private set; }
@@ -47,7 +50,7 @@ internal sealed class SkipPoll(Replica replica, ApplyLoop loop, Proposer propose
     public void GiveUp(ReplicaId member) => _givenUp.Add(member);
 
     /// <returns>Why the slot cannot be skipped, or null if the poll is under way.</returns>
-    public string? Begin(Slot slot, GroupOutputs outputs)
+    public string? Begin(Slot slot, LogEntryKind kind, GroupOutputs outputs)
     {
         if (loop.AppliedRing.Skipped.Contains(slot) || IsOpen(slot))
         {
@@ -68,6 +71,7 @@ internal sealed class SkipPoll(Replica replica, ApplyLoop loop, Proposer propose
         _lastRound = Math.Max(_lastRound + 1, (long)(proposer.Self.Boot << 32));
         End(refusal: null);
         _question = new SkipAsked(slot, _lastRound);
+        proposer.SkipKind = kind;
         Promise(slot);
         Continue(outputs);
         return null;

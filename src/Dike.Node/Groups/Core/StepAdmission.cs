@@ -34,6 +34,11 @@ internal sealed class StepAdmission(List<RingCore> rings)
             {
                 return refusal;
             }
+
+            if (use.Kind == ProcedureUseKind.Index && RefuseWithoutIndex(ring!.AppliedRing, use.Name, call) is { } unready)
+            {
+                return unready;
+            }
         }
 
         return null;
@@ -60,6 +65,22 @@ internal sealed class StepAdmission(List<RingCore> rings)
 
         return true;
     }
+
+    /// <summary>Its entry would build the rest of the index, whatever the memory guard says.</summary>
+    private static CallResult? RefuseWithoutIndex(AppliedRing ring, string name, in IncomingCall call)
+    {
+        if (ring.States.Indexes is not { IsBuilding: true } indexes || !indexes.IsFarFromBuilt(PositionOf(ring.Contract, name)))
+        {
+            return null;
+        }
+
+        string index = $"the index {name} of '{ring.Description.Ring}'";
+        return indexes.LacksMemory
+            ? Growth.Refuse(call.Ticket, call.Call, $"The heap has no room for {index}, which this procedure needs. Delete keys, or raise its limit.")
+            : call.RetryLater($"it is building {index}, which this procedure needs");
+    }
+
+    private static int PositionOf(MachineContract machine, string name) => Array.FindIndex(machine.Indexes, index => index.Name == name);
 
     private static bool IsLeaving(RingCore ring) => ring.Options.IsDeleting(ring.AppliedRing.Description.Group.Value);
 

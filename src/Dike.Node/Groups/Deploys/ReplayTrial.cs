@@ -73,7 +73,7 @@ internal sealed class ReplayTrial(AppliedLog copy, Slot start, TrialScope scope)
             Compare(_gate.Take(batch)?.To);
             if (BatchCodec.SkippedSlot(batch) is { } skipped)
             {
-                copy.Skipped.Learn(skipped, batch.First, copy.Applied);
+                copy.Skipped.Learn(skipped, batch, copy.Applied);
             }
         }
 

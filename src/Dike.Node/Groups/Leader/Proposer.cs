@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using Dike.Node.Groups.Versions;
 using Dike.Node.Replicated;
@@ -19,11 +18,11 @@ internal sealed class Proposer(
     private readonly List<PendingCommand> _batch = [];
     private readonly List<ulong> _stateChecks = [];
     private readonly List<Unproposed> _unproposed = [];
+    private readonly ReachedTerms _terms = new(applier, options);
     private int _batchBytes;
     private long _logTime;
     private bool _wantsSnapshot;
     private Slot _proposedThrough;
-    private HostedBatch? _hosted;
 
     public AppliedRing AppliedRing => applier;
 
@@ -41,6 +40,8 @@ internal sealed class Proposer(
 
     /// <summary>The slot to skip, now or as soon as this replica leads.</summary>
     public Slot? Skip { get; set; }
+
+    public LogEntryKind SkipKind { get; set; } = LogEntryKind.SkipSlot;
 
     /// <summary>The slots to skip together with one. Only a leader asks, because its election may lengthen its log.</summary>
     public Func<Slot, IEnumerable<Slot>> RetriesOf { get; set; } = static _ => [];
@@ -267,7 +268,7 @@ internal sealed class Proposer(
         {
             // Alone in its batch: see BatchCodec.SkippedSlot.
             CloseBatch(now, outputs);
-            Add(LogEntry.Skip(slot.Value), null, now, outputs);
+            Add(LogEntry.Skip(slot.Value, SkipKind), null, now, outputs);
             CloseBatch(now, outputs);
         }
 
@@ -301,16 +302,21 @@ internal sealed class Proposer(
     private void Add(in LogEntry entry, PendingCommand? pending, Moment now, GroupOutputs outputs)
     {
         int size = BatchCodec.SizeOf(entry);
-        if (_entries.Count > 0 && _batchBytes + size > options.MaxBatchBytes)
+        if (_entries.Count > 0)
         {
-            CloseBatch(now, outputs);
+            _batchBytes += _terms.Add(entry, pending);
+            if (_batchBytes + size > options.MaxBatchBytes)
+            {
+                CloseBatch(now, outputs);
+            }
         }
 
         if (_entries.Count == 0)
         {
-            _hosted = applier.Ring is { } ring ? DescribeHosting(ring) : null;
+            _terms.Clear();
+            _terms.Add(entry, pending);
             _batchBytes = BatchCodec.HeaderBytes + BatchCodec.Format3Bytes
-                + BatchCodec.SizeOf(options.SettingsOf(applier.Contract.Name), applier.Type.LimitedIndexes, _hosted);
+                + BatchCodec.SizeOf(options.SettingsOf(applier.Contract.Name), applier.Type.LimitedIndexes, DescribeHosting());
         }
 
         _entries.Add(entry);
@@ -333,21 +339,11 @@ internal sealed class Proposer(
             GuardsErasures = hasSecret,
             Settings = hasSecret ? options.SettingsOf(applier.Contract.Name) : null,
             Indexes = level >= FeatureLevels.LimitedIndexes ? applier.Type.LimitedIndexes : null,
-            Hosted = _hosted,
+            Hosted = DescribeHosting(),
         };
     }
 
-    private HostedBatch DescribeHosting(HostedRing ring)
-    {
-        ImmutableArray<RingTerms> others = [];
-        foreach (AppliedRing other in applier.Rings.Hosted)
-        {
-            var terms = new RingTerms(other.Ring!.Group, options.SettingsOf(other.Contract.Name), other.Type.LimitedIndexes);
-            others = other != applier && (terms.Settings ?? terms.Indexes) is not null ? others.Add(terms) : others;
-        }
-
-        return new HostedBatch(ring.Group, others);
-    }
+    private HostedBatch? DescribeHosting() => applier.Ring is { } ring ? _terms.Describe(ring) : null;
 
     private void CloseBatch(Moment now, GroupOutputs outputs)
     {

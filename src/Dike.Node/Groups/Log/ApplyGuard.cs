@@ -27,13 +27,13 @@ internal sealed class ApplyGuard(GroupStart start, Slot recovered)
     public const int NarrowRange = 32;
 
     /// <summary>How often a slot may be tried alone.</summary>
-    private const int MaxAttempts = 2;
+    public const int MaxAttempts = 2;
 
     /// <summary>In quarantine: not tried, unless somebody vouches for the slot.</summary>
     private const int Accused = MaxAttempts + 1;
 
     /// <summary>Tried once more, because another member has survived the slot.</summary>
-    private const int Vouched = Accused + 1;
+    public const int Vouched = Accused + 1;
 
     /// <summary>It has killed the process all the same: only an operator may have it tried again.</summary>
     private const int Convicted = Vouched + 1;
@@ -49,6 +49,9 @@ internal sealed class ApplyGuard(GroupStart start, Slot recovered)
 
     /// <summary>The slot that is not tried any more, or <see cref="Slot.None"/>.</summary>
     public Slot Quarantined { get; private set; }
+
+    /// <summary>Whether no run of this replica has finished the slot in quarantine, and no other member is known to have.</summary>
+    public bool IsQuarantineUnfinished => Quarantined != Slot.None && _mark.Attempt == Accused && Quarantined > start.FinishedThrough;
 
     /// <summary>Whether a slot must be on this replica's disk before it is applied: the one at which the last run died may still come.</summary>
     public bool AwaitsDisk { get; private set; } = start.IsUnclean;

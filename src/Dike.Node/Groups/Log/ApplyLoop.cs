@@ -55,6 +55,9 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
     /// <summary>The slot that is not applied because it kills the process, or <see cref="Slot.None"/>.</summary>
     public Slot Quarantined => guard.Quarantined;
 
+    /// <inheritdoc cref="ApplyGuard.IsQuarantineUnfinished"/>
+    public bool IsQuarantineUnfinished => guard.IsQuarantineUnfinished;
+
     /// <inheritdoc cref="ApplyGuard.AccusedSlot"/>
     public Slot Accused => guard.AccusedSlot > appliedLog.Applied ? guard.AccusedSlot : Slot.None;
 
@@ -94,7 +97,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
 
         if (BatchCodec.SkippedSlot(batch) is { } skipped)
         {
-            appliedLog.Skipped.Learn(skipped, batch.First, appliedLog.Applied);
+            appliedLog.Skipped.Learn(skipped, batch, appliedLog.Applied);
 
             // Whether this replica has executed the slot or never will: until the skip the replicas rightly differ.
             watch.Ignore(skipped, batch.First);
@@ -171,6 +174,9 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
 
         return isQuarantined;
     }
+
+    /// <inheritdoc cref="ApplyGuard.Vouch"/>
+    public void Vouch(Slot through, GroupOutputs outputs) => guard.Vouch(through, outputs);
 
     /// <summary>A snapshot stands in the log from now on. Only for a replica that waits for a deploy may it end before what was taken.</summary>
     public void Install(RestoredState state, GroupOutputs outputs)
@@ -296,11 +302,17 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
     {
         if (guard.Quarantined == Slot.None)
         {
+            Slot next = appliedLog.Applied + 1;
+            if (QuarantineReason is not null && appliedLog.Skipped.IsUnfinished(next))
+            {
+                outputs.Unfinished = SlotText.Unfinished(appliedLog.Own, batch, next);
+            }
+
             QuarantineReason = null;
         }
         else if (QuarantineReason is null)
         {
-            QuarantineReason = SlotText.Quarantine(appliedLog.Own, batch, guard.Quarantined);
+            QuarantineReason = SlotText.Quarantine(appliedLog.Own, batch, guard.Quarantined, guard.IsQuarantineUnfinished);
             outputs.Quarantined = QuarantineReason;
         }
     }

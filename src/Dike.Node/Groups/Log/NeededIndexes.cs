@@ -5,6 +5,7 @@ namespace Dike.Node.Groups;
 /// <summary>
 /// The indexes that a log's procedures read in their entries. The <see cref="ApplyLoop"/> builds them first, one slice in each turn, because an
 /// entry would build a missing one at once, and the replica would not answer its peers meanwhile.
+/// It does not wait for an index that the heap has no room for, because no key could be deleted then. The leader refuses its procedures instead.
 /// </summary>
 internal sealed class NeededIndexes(LogRings rings)
 {
@@ -31,8 +32,7 @@ internal sealed class NeededIndexes(LogRings rings)
 
         foreach ((AppliedRing ring, int position) in _needed)
         {
-            // One slice is no wait worth a turn.
-            if (ring.States.KeepsBytes && ring.States.Count > ring.Type.IndexSliceKeys && ring.States.Indexes![position] is not { IsBuilt: true })
+            if (ring.States.Indexes is { } indexes && indexes.IsFarFromBuilt(position) && !indexes.LacksMemory)
             {
                 return (ring, position);
             }

@@ -115,6 +115,13 @@ internal sealed class Leadership(Replica replica, GroupMembers members)
         return null;
     }
 
+    /// <summary>The node of a follower without whose votes this leader still has a quorum, or null. It is the same while the same are up.</summary>
+    public string? FindSpareFollower()
+    {
+        Member[] up = [.. members.Current.Where(member => member.Id != members.Here.Id && _peers.IsUp(member.Id))];
+        return CanServe && up.Length >= Quorum.Of(members.Current.Length) ? up[^1].Node : null;
+    }
+
     /// <summary>The answer of a replica that cannot serve: who leads, or what is known of the members.</summary>
     public CallResult Elsewhere(CallTicket ticket)
     {

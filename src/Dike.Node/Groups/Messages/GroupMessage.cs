@@ -33,4 +33,5 @@ internal enum GroupMessageKind : byte
     LogCutAsked = 75,
     SkipAsked = 76,
     SkipAnswered = 77,
+    SlotReport = 78,
 }

@@ -99,6 +99,9 @@ internal sealed class GroupOutputs : ApplyOutputs
     /// <summary>Why a slot was put in quarantine in this turn, for the node's log, or null.</summary>
     public string? Quarantined { get; set; }
 
+    /// <summary>The command in quarantine that the members have rejected in this turn, for the node's log and status, or null.</summary>
+    public string? Unfinished { get; set; }
+
     /// <summary>The round of a deploy's copy that this leader has begun in this turn, for the node's log, or null.</summary>
     public CopyRound? CopyRound { get; set; }
 
@@ -133,6 +136,7 @@ internal sealed class GroupOutputs : ApplyOutputs
         }
 
         Quarantined = null;
+        Unfinished = null;
         Switch = null;
         CopyRound = null;
         SnapshotRequests.Clear();

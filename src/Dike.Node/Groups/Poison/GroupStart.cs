@@ -1,3 +1,5 @@
+using Dike.Paxos;
+
 namespace Dike.Node.Groups.Poison;
 
 /// <summary>How the process that ran the group before this one ended.</summary>
@@ -15,4 +17,10 @@ internal readonly record struct GroupStart(bool IsUnclean, ApplyMark Mark)
 
     /// <inheritdoc cref="Messages.DeployReport.AcceptsReplay"/>
     public bool AcceptsReplay { get; init; }
+
+    /// <summary>No earlier run has shown the effect of a later slot to anybody. Null if that is not known, as after a loss of power.</summary>
+    public Slot? FinishedThrough { get; init; }
+
+    /// <summary>The last slot at which an earlier run may have died. One that it has named need not be in the recovered log.</summary>
+    public Slot LastSuspect(Slot recovered) => Mark.Attempt > 0 && Mark.To > recovered ? Mark.To : recovered;
 }

@@ -60,15 +60,21 @@ internal static class SlotText
     }
 
     /// <summary>Why a slot is in quarantine, with the commands that end that.</summary>
-    public static string Quarantine(AppliedRing applier, EntryBatch batch, Slot slot)
+    public static string Quarantine(AppliedRing applier, EntryBatch batch, Slot slot, bool isUnfinished)
     {
         GroupDescription group = applier.Rings.Of(batch).Description;
         string place = string.Create(CultureInfo.InvariantCulture, $"--node {group.Address} {group.Group} {slot}");
-        return $"The process died more than once while it applied slot {slot}: {Describe(batch, EntryAt(batch, slot), applier)}. The slot is not tried again. "
+        return $"The process died while it applied slot {slot}: {Describe(batch, EntryAt(batch, slot), applier)}. The slot is not tried again. "
+            + (isUnfinished ? "If all other members fail at it too, they reject it by themselves. If that does not happen: " : "")
             + "Deploy a build that fixes that command, or have the slot skipped, "
             + $"so that it counts as rejected on all replicas: 'dike skip {place}'. "
             + $"If something else has killed the process, have it tried again: 'dike retry {place}'. A replica does so once by itself when another member shows that it has applied it.";
     }
+
+    /// <summary>Names the command that the members have rejected by themselves.</summary>
+    public static string Unfinished(AppliedRing applier, EntryBatch batch, Slot slot) =>
+        $"No replica could finish slot {slot}: {Describe(batch, EntryAt(batch, slot), applier)}. It was rejected with the code "
+        + $"'{SkippedSlots.UnfinishedCode}'. Fix its code or its caller, because each such call restarts the nodes.";
 
     private static Slot? Resumed(LogEntry? entry) =>
         entry is { Kind: LogEntryKind.Leader } own && SystemCommands.Decode(own.Arguments.Span) is ResumeWaiter resume ? new Slot(resume.Slot) : null;

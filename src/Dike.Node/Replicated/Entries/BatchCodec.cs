@@ -25,7 +25,7 @@ namespace Dike.Node.Replicated;
 ///               | UInt64 holder's incarnation | UInt64 holder's boot | UInt32 method | String key | Bytes arguments
 ///   StateCheck: UInt64 check id
 ///   RaiseVersion: Int32 version before, 0 for none | Int32 version
-///   SkipSlot: Int64 slot
+///   SkipSlot, SkipUnfinished: Int64 slot
 ///   FireTimer: Int64 due | Int64 slot | Int32 ordinal | UInt64 holder's incarnation | UInt64 holder's boot
 ///   TakeSnapshot: Int64 payload bytes since a snapshot was due
 ///   Transaction: UInt64 holder's incarnation | UInt64 holder's boot | Bytes message
@@ -92,7 +92,7 @@ internal static class BatchCodec
             + (entry.Stamp is null ? 0 : IdempotencyStamp.Bytes),
         LogEntryKind.StateCheck or LogEntryKind.RaiseLevel => StateCheckBytes,
         LogEntryKind.RaiseVersion => RaiseVersionBytes,
-        LogEntryKind.SkipSlot => SkipSlotBytes,
+        LogEntryKind.SkipSlot or LogEntryKind.SkipUnfinished => SkipSlotBytes,
         LogEntryKind.FireTimer => FireTimerBytes,
         LogEntryKind.TakeSnapshot => TakeSnapshotBytes,
         LogEntryKind.Receive => TransactionBytes + Encoding.UTF8.GetByteCount(entry.Key),
@@ -107,7 +107,8 @@ internal static class BatchCodec
     /// </summary>
     public static Slot? SkippedSlot(EntryBatch batch)
     {
-        bool canBe = OnlyEntryOf(batch) is { Length: SkipSlotBytes } entry && entry[0] == (byte)LogEntryKind.SkipSlot;
+        bool canBe = OnlyEntryOf(batch) is { Length: SkipSlotBytes } entry
+            && (LogEntryKind)entry[0] is LogEntryKind.SkipSlot or LogEntryKind.SkipUnfinished;
         return canBe ? new Slot(Decode(batch.Payload).Entries[0].SkippedSlot) : null;
     }
 
@@ -159,7 +160,7 @@ internal static class BatchCodec
                 LogEntryKind.Command => WriteCommand(writer, entry),
                 LogEntryKind.StateCheck or LogEntryKind.RaiseLevel => WriteNumber(writer, entry),
                 LogEntryKind.RaiseVersion => WriteRaiseVersion(writer, entry),
-                LogEntryKind.SkipSlot => WriteSkipSlot(writer, entry),
+                LogEntryKind.SkipSlot or LogEntryKind.SkipUnfinished => WriteSkipSlot(writer, entry),
                 LogEntryKind.FireTimer => WriteFireTimer(writer, entry),
                 LogEntryKind.TakeSnapshot => WriteTakeSnapshot(writer, entry),
                 LogEntryKind.Receive => WriteReceive(writer, entry),
@@ -191,7 +192,7 @@ internal static class BatchCodec
                 LogEntryKind.Command => ReadCommand(ref reader, payload, keys),
                 LogEntryKind.StateCheck => LogEntry.StateCheck(reader.UInt64()),
                 LogEntryKind.RaiseVersion => ReadRaiseVersion(ref reader),
-                LogEntryKind.SkipSlot => ReadSkipSlot(ref reader),
+                LogEntryKind.SkipSlot or LogEntryKind.SkipUnfinished => ReadSkipSlot(ref reader, (LogEntryKind)kind),
                 LogEntryKind.FireTimer => ReadFireTimer(ref reader),
                 LogEntryKind.TakeSnapshot => ReadTakeSnapshot(ref reader),
                 LogEntryKind.Leader => LogEntry.OfLeader(new Holder(reader.UInt64(), reader.UInt64()), reader.Bytes(int.MaxValue)),
@@ -401,9 +402,9 @@ internal static class BatchCodec
             : throw new InvalidFrameException($"a version is raised from {entry.VersionBefore} to {entry.Version}");
     }
 
-    private static LogEntry ReadSkipSlot(ref WireReader reader)
+    private static LogEntry ReadSkipSlot(ref WireReader reader, LogEntryKind kind)
     {
-        var entry = LogEntry.Skip(reader.Int64());
+        var entry = LogEntry.Skip(reader.Int64(), kind);
         return entry.SkippedSlot >= 1 ? entry : throw new InvalidFrameException($"the slot {entry.SkippedSlot} is skipped, the first one is 1");
     }
 

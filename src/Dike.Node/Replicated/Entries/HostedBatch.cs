@@ -5,13 +5,15 @@ namespace Dike.Node.Replicated;
 
 /// <summary>What a batch of a shared log says besides its <see cref="BatchHeader"/>. Needs <see cref="FeatureLevels.SharedLogs"/>.</summary>
 /// <param name="Group">The ring that its entries are for.</param>
-/// <param name="Others">The other rings that have settings or limited indexes, because an entry may run their commands too.</param>
+/// <param name="Others">The other rings whose commands an entry may run, if they have settings or limited indexes.</param>
 internal sealed record HostedBatch(int Group, ImmutableArray<RingTerms> Others)
 {
     /// <summary>The bytes of a <see cref="RingTerms"/> besides its texts.</summary>
     private const int TermsBytes = sizeof(int) + (2 * sizeof(uint));
 
-    public int Bytes => sizeof(int) + sizeof(uint) + Others.Sum(static one => TermsBytes + Length(one.Settings) + Length(one.Indexes));
+    public int Bytes => sizeof(int) + sizeof(uint) + Others.Sum(BytesOf);
+
+    public static int BytesOf(RingTerms terms) => TermsBytes + Length(terms.Settings) + Length(terms.Indexes);
 
     /// <exception cref="InvalidFrameException">The bytes are invalid.</exception>
     public static HostedBatch Read(ref WireReader reader)

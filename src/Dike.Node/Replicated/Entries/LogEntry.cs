@@ -46,6 +46,9 @@ internal enum LogEntryKind : byte
 
     /// <summary>Its arguments are a <see cref="Replicated.RingChange"/>. Needs <see cref="FeatureLevels.SharedLogs"/>.</summary>
     RingChange = 14,
+
+    /// <summary>As <see cref="SkipSlot"/>, but the members have agreed on it by themselves, because none could finish the command.</summary>
+    SkipUnfinished = 15,
 }
 
 /// <summary>What one slot says. The fields behind <paramref name="Number"/> belong to <see cref="LogEntryKind.Command"/>.</summary>
@@ -84,7 +87,7 @@ internal readonly record struct LogEntry(
     /// <summary>The level of a <see cref="LogEntryKind.RaiseLevel"/>.</summary>
     public int Level => (int)Number;
 
-    /// <summary>The slot of a <see cref="LogEntryKind.SkipSlot"/>.</summary>
+    /// <summary>The slot of a <see cref="LogEntryKind.SkipSlot"/> or <see cref="LogEntryKind.SkipUnfinished"/>.</summary>
     public long SkippedSlot => (long)Number;
 
     /// <summary>The timer of a <see cref="LogEntryKind.FireTimer"/>.</summary>
@@ -97,7 +100,7 @@ internal readonly record struct LogEntry(
 
     public static LogEntry RaiseLevel(int level) => new(LogEntryKind.RaiseLevel, (ulong)level, default, 0, default, 0, "", default);
 
-    public static LogEntry Skip(long slot) => new(LogEntryKind.SkipSlot, (ulong)slot, default, 0, default, 0, "", default);
+    public static LogEntry Skip(long slot, LogEntryKind kind = LogEntryKind.SkipSlot) => new(kind, (ulong)slot, default, 0, default, 0, "", default);
 
     public static LogEntry FireTimer(TimerId timer, Holder holder) => new(LogEntryKind.FireTimer, (ulong)timer.Due, default, (ulong)timer.Slot.Value, holder, (uint)timer.Ordinal, "", default);
 

@@ -20,6 +20,9 @@ internal sealed class IndexEntries(LayerLease? top)
     // For each frozen layer of states that still takes writes, the layer of entries that was frozen with it.
     private readonly Dictionary<IOrderedMap, Layer> _frozen = [];
 
+    private readonly EmptyRanges? _empty =
+        top is null ? null : new((first, end, isDescending) => top!.Layer.ScanWithDeletions(first, end, isDescending));
+
     private CountedRuns? _runs;
 
     public long MemoryBytes => _memory.Bytes + _items.Bytes;
@@ -124,9 +127,7 @@ internal sealed class IndexEntries(LayerLease? top)
 
     private IEnumerable<IndexEntry> ScanRecords(byte[] first, byte[] end, bool isDescending)
     {
-        IEnumerable<PackedRecord> records = isDescending
-            ? top?.Layer.ScanBack(first, end) ?? _memory.Before(end)
-            : top?.Layer.Scan(first, end) ?? _memory.From(first);
+        IEnumerable<PackedRecord> records = _empty?.Scan(first, end, isDescending) ?? (isDescending ? _memory.Before(end) : _memory.From(first));
         foreach (PackedRecord record in records)
         {
             if (isDescending ? record.Key.Span.SequenceCompareTo(first) < 0 : record.Key.Span.SequenceCompareTo(end) >= 0)
@@ -142,6 +143,11 @@ internal sealed class IndexEntries(LayerLease? top)
     {
         Layer layer = frozen is null ? top!.Layer : _frozen.GetValueOrDefault(frozen, top!.Layer);
         _runs?.NoteWrite(entry);
+        if (!value.IsEmpty)
+        {
+            _empty!.NoteAdded(entry);
+        }
+
         layer.Buffer!.Put(entry, value);
         try
         {

@@ -276,7 +276,7 @@ internal sealed class AppliedLog : LogProgress
                 outputs.DroppedCalls += Own.Tables.Revision.DroppedCalls;
                 ApplyRevision(RevisionChange.Decode(entry.Arguments.Span), slot);
                 break;
-            case LogEntryKind.SkipSlot:
+            case LogEntryKind.SkipSlot or LogEntryKind.SkipUnfinished:
                 Chain.Advance(slot, entry.Kind, entry.SkippedSlot);
                 Skipped.Decided(new Slot(entry.SkippedSlot), slot);
                 Skipped.Parts.Decided(new Slot(entry.SkippedSlot), LogTime);

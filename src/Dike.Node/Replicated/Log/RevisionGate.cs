@@ -134,7 +134,8 @@ internal sealed class RevisionGate(AppliedLog log)
         [
             .. decoded.Entries.Select(entry => WithUsablePlan(entry, writer)).Select(entry => entry.Kind switch
             {
-                LogEntryKind.RaiseVersion or LogEntryKind.RaiseLevel or LogEntryKind.SkipSlot or LogEntryKind.RingChange => entry,
+                LogEntryKind.RaiseVersion or LogEntryKind.RaiseLevel or LogEntryKind.RingChange => entry,
+                LogEntryKind.SkipSlot or LogEntryKind.SkipUnfinished => entry,
                 _ when isVoid => nothing,
                 LogEntryKind.Revision or LogEntryKind.StateCheck => nothing,
                 _ when calls is not null => calls.TryConvert(entry, out LogEntry converted) ? converted : nothing,

@@ -11,6 +11,9 @@ internal interface IHandlerNotes
     /// <summary>A clock that never goes back, for choices that change a cost and no result. Not read for each command.</summary>
     TimeSpan Now { get; }
 
+    /// <summary>The same in microseconds, which is dearer to read.</summary>
+    TimeSpan PreciseNow => Now;
+
     /// <summary>Told of a procedure as a whole, while this one is told of its steps. Null if nobody watches.</summary>
     IHandlerNotes? OfProcedures => null;
 
@@ -34,4 +37,11 @@ internal interface IHandlerNotes
 /// <param name="Method">The number of the command or query.</param>
 /// <param name="Key">The key.</param>
 /// <param name="Slot">The command's slot; of a query the last applied one.</param>
-internal readonly record struct HandlerCall(GroupDescription Group, MachineContract Machine, uint Method, string Key, Slot Slot);
+internal readonly record struct HandlerCall(GroupDescription Group, MachineContract Machine, uint Method, string Key, Slot Slot)
+{
+    public bool IsQuery() => Machine.Find(Method) is { IsQuery: true };
+
+    public string MethodName() => Machine.Find(Method)?.Name ?? Method.ToString("x8", null);
+
+    public string Describe() => $"{Machine.Name}.{MethodName()} on key '{PlainText.Escape(Key)}'";
+}

@@ -49,7 +49,7 @@ internal sealed class SkippedParts
                 return StoredResult.Rejected(
                     slot,
                     SkippedSlots.Code,
-                    $"An operator has skipped the same commands at slot {slot}, so transactions with them are refused for {Minutes} minutes.");
+                    $"The same commands were skipped at slot {slot}, so transactions with them are refused for {Minutes} minutes.");
             }
         }
 

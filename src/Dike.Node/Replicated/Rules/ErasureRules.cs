@@ -45,7 +45,10 @@ internal static class ErasureRules
     {
         table.Sessions.ReplaceResults(result => IsDue(result) ? result.Erased() : result);
         IdempotencyTable results = table.Sessions.Idempotency;
-        foreach (IdempotencyRecord record in tags.Order().SelectMany(results.OwnedBy).Where(record => IsDue(record.Result)).ToArray())
+
+        // Only their ids are collected, because every result may have read the same key.
+        UInt128[] due = [.. results.OwnedBy(tags, table.Type.Headroom).Where(record => IsDue(record.Result)).Select(record => record.Id)];
+        foreach (IdempotencyRecord record in due.Order().Distinct().Select(id => results.Find(id)!))
         {
             results.Put(record with { Result = record.Result.Erased() });
         }

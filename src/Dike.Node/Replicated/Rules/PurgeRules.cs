@@ -35,7 +35,7 @@ internal static class PurgeRules
         HashSet<ulong> tags = [.. order.Tags];
         ErasureRules.EraseResults(tags, table);
         OutboxTable outbox = table.Outbox;
-        if (table.Sessions.Idempotency.OwnedBy(KeyTag.Unknown).Any(record => IsUntagged(record.Result))
+        if (table.Sessions.Idempotency.OwnedBy([KeyTag.Unknown], table.Type.Headroom).Any(record => IsUntagged(record.Result))
             || table.Sessions.Sorted().Any(session => session.Open.ToArray().Any(open => IsUntagged(open.Result))))
         {
             return (PurgeOrder.RefusedCode, "It has stored results from a backup or from before the upgrade, which do not say whose they are. "

@@ -132,6 +132,9 @@ internal sealed class AppliedRing
     /// <summary>For choices that change a cost and no result. It stands still where a group runs without a node.</summary>
     public TimeSpan Now => _notes?.Now ?? TimeSpan.Zero;
 
+    /// <inheritdoc cref="IHandlerNotes.PreciseNow"/>
+    public TimeSpan PreciseNow => _notes?.PreciseNow ?? TimeSpan.Zero;
+
     public OutboxProducers Producers { get; } = new();
 
     public KeepingCommands Keepers { get; } = new();

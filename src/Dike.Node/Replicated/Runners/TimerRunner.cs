@@ -85,9 +85,14 @@ internal static class TimerRunner
     {
         AppliedRing applier = context.AppliedRing;
         Slot slot = context.At.Slot;
-        if (result.Status != CallStatus.Rejected || applier.Tables.Level < FeatureLevels.OwedWork || applier.Skipped.Contains(slot))
+        if (result.Status != CallStatus.Rejected || applier.Tables.Level < FeatureLevels.OwedWork)
         {
             return false;
+        }
+
+        if (applier.Skipped.Contains(slot))
+        {
+            return applier.Skipped.IsUnfinished(slot);
         }
 
         return applier.Contract.FindProcedure(timer.Method) is null

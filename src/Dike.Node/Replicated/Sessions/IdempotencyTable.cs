@@ -9,6 +9,8 @@ namespace Dike.Node.Replicated;
 /// </summary>
 internal sealed class IdempotencyTable
 {
+    private const int MostSearchedTags = 64;
+
     private readonly Dictionary<CommandId, IdempotencyRecord> _unfinished = [];
     private readonly Dictionary<UInt128, LocalPart> _local = [];
 
@@ -107,8 +109,22 @@ internal sealed class IdempotencyTable
         StoredResult.LayoutsOf(_unfinished.Values.Where(record => !forBackup || IsBackedUp(record)).Select(record => record.Result))
             .Where(layout => layout != 0).Concat(_layouts.Where(uses => uses.Value > 0).Select(uses => uses.Key));
 
-    /// <summary>The records with a <see cref="KeyTag"/>, until the table changes. The first call reads all records.</summary>
-    public IEnumerable<IdempotencyRecord> OwnedBy(ulong tag) => (_owners ??= new(All)).Find(tag).Select(id => _packed.Find(id)!);
+    /// <summary>The records with any of some <see cref="KeyTag"/>s, in no order and perhaps twice, until the table changes.</summary>
+    /// <param name="tags">The tags.</param>
+    /// <param name="headroom">The free bytes of the heap. If an index may not fit into them, each search reads all records.</param>
+    public IEnumerable<IdempotencyRecord> OwnedBy(HashSet<ulong> tags, Func<long>? headroom)
+    {
+        // One pass costs less than the searches of a purge for all its keys.
+        if (tags.Count > MostSearchedTags || (_owners is null && headroom?.Invoke() < Bytes))
+        {
+            return All.Where(HasTag);
+        }
+
+        _owners ??= new(All);
+        return tags.Order().SelectMany(_owners.Find).Select(id => _packed.Find(id)!).Where(HasTag);
+
+        bool HasTag(IdempotencyRecord record) => record.Result.Owners.Any(tags.Contains);
+    }
 
     /// <summary>Frees the memory that <see cref="OwnedBy"/> takes.</summary>
     public void DropOwnerIndex() => _owners = null;

@@ -36,6 +36,9 @@ internal sealed class IndexTable(MachineType type, StateTable states, PackedStat
     public bool NeedsSnapshot => MaySave && Layers is not null && !IsBuilding
         && Array.Exists(_indexes, static index => index is { Entries.IsSaved: false, Reader.IsOfPeer: false });
 
+    /// <summary>Whether builds pause, because the heap has no room for more entries.</summary>
+    public bool LacksMemory => Layers is null && states.Count > 0 && type.Headroom?.Invoke() <= 0;
+
     public long MemoryBytes
     {
         get
@@ -148,7 +151,11 @@ internal sealed class IndexTable(MachineType type, StateTable states, PackedStat
         }
     }
 
-    /// <summary>Apply waits for this index, so a full heap must not put it off: no key could be deleted meanwhile.</summary>
+    /// <summary>Whether an entry would have to wait for more than one slice of an index.</summary>
+    public bool IsFarFromBuilt(int position) =>
+        states.KeepsBytes && states.Count > type.IndexSliceKeys && _indexes[position] is not { IsBuilt: true };
+
+    /// <summary>Apply waits for this index, so nothing puts it off.</summary>
     public void BuildNeededSlice(int position) => OpenAt(position).BuildSlice(packed, type.IndexSliceKeys);
 
     /// <summary>Brings the indexes up to the live machines. Call it only between entries, or between steps that run in place.</summary>
@@ -218,8 +225,7 @@ internal sealed class IndexTable(MachineType type, StateTable states, PackedStat
 
     private bool BuildSlice(int position)
     {
-        bool lacksMemory = Layers is null && states.Count > 0 && type.Headroom?.Invoke() <= 0;
-        if (lacksMemory || Layers?.Disk.Store.Shortage is not null)
+        if (LacksMemory || Layers?.Disk.Store.Shortage is not null)
         {
             return false;
         }

@@ -42,6 +42,8 @@ internal sealed class Comparisons(NodePlaces places, int self, List<PeerOutbox> 
             {
                 Log = host.Log,
                 IsOvertaken = () => host.IsHalted || (host.Summary.Configuration, host.Summary.LeadsIn) != epoch,
+                IsDown = node => !host.IsBusy && !host.IsHalted
+                    && host.Core.Log.Members.Current.Any(member => member.Node == node && !host.Core.Log.Leadership.IsUp(member.Id)),
             });
         }
         else
@@ -91,7 +93,7 @@ internal sealed class Comparisons(NodePlaces places, int self, List<PeerOutbox> 
         {
             ReplicaComparison comparison = _open[index];
             Ask(comparison);
-            Close(comparison, nowMs >= comparison.DeadlineMs || comparison.IsOvertaken());
+            Close(comparison, comparison.IsOverdue(nowMs) || comparison.IsOvertaken());
         }
     }
 

@@ -10,9 +10,13 @@ namespace Dike.Node.Shards;
 /// </summary>
 internal sealed class ReplicaComparison
 {
+    /// <summary>A member that is slow to hash its state counts as down for a while too.</summary>
+    private const long PatienceMs = 3_000;
+
     private readonly IAnswerSink _sink;
     private readonly long _correlation;
     private readonly Dictionary<string, ReplicaCheck> _rows = new(StringComparer.Ordinal);
+    private long? _onlyDownSinceMs;
 
     public ReplicaComparison(ulong checkId, GroupDescription group, IAnswerSink sink, CompareReplicas request, long nowMs)
     {
@@ -36,7 +40,18 @@ internal sealed class ReplicaComparison
     /// <summary>Whether the leader or the members have changed, which may drop the comparison's entry.</summary>
     public required Func<bool> IsOvertaken { get; init; }
 
+    /// <summary>Whether a member's replica is known to be down or halted.</summary>
+    public required Func<string, bool> IsDown { get; init; }
+
     public bool IsComplete => _rows.Count == Group.Members.Length;
+
+    /// <summary>Whether to wait no longer: its time is up, or for some time only members that are down have been missing.</summary>
+    public bool IsOverdue(long nowMs)
+    {
+        bool lacksOnlyDown = Group.Members.All(member => Has(member.Node) || IsDown(member.Node));
+        _onlyDownSinceMs = lacksOnlyDown ? _onlyDownSinceMs ?? nowMs : null;
+        return nowMs >= DeadlineMs || nowMs - _onlyDownSinceMs >= PatienceMs;
+    }
 
     public bool IsAskedBy(object owner) => ReferenceEquals(_sink, owner);
 

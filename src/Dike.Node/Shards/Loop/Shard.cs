@@ -25,6 +25,7 @@ internal sealed class Shard
     private readonly RecentEntries _recent;
     private readonly Comparisons _comparisons;
     private readonly SlotOrders _orders;
+    private readonly Restarts _restarts;
     private readonly Regrowth _regrowth;
     private readonly DirectCalls _direct;
     private readonly OutputRunner _runner;
@@ -52,6 +53,7 @@ internal sealed class Shard
         _recent = new RecentEntries(setup, _groups, _journal);
         _comparisons = new Comparisons(control.Places, _node.Core.Self, control.Outboxes);
         _orders = new SlotOrders(setup.Identity.Name, _groups);
+        _restarts = new Restarts(setup, groups);
         _regrowth = new Regrowth(setup.Membership, _node);
         _opener = new GroupOpener(setup, control.Places, OnHalted);
         _hosted = new HostedGroups(setup, groups, _opener, control);
@@ -242,6 +244,9 @@ internal sealed class Shard
                 break;
             case SlotOrderAsked asked:
                 _orders.Begin(asked.Sink, asked.Order, shared);
+                break;
+            case HandlerIsEndless endless:
+                _restarts.OnEndless(endless);
                 break;
             case StatusAsked asked:
                 NodeNotices notices = asked.Notices is { } own ? Health.AddTo(own) : NodeNotices.None;
@@ -468,6 +473,7 @@ internal sealed class Shard
         Health.Idempotency.Tick(shared);
         Health.Outboxes.Tick(shared);
         Health.Growth.Tick(shared.MonotonicMs);
+        _setup.Finished.Tick(hasSpace: _space.Reason is null);
         if (_space.Tick(shared))
         {
             _control.MarkChanged();
@@ -503,7 +509,7 @@ internal sealed class Shard
         _orders.EndTurn(now.MonotonicMs);
         _control.Publish(_opener.NotOpened, _space.Reason is not null, _memory.Reported);
         _cluster?.EndTurn();
-        Health.EndTurn(isTick);
+        Health.EndTurn(isTick, now.MonotonicMs);
         _recent.EndTurn(isTick);
         _backups.EndTurn(Routes, now);
         _groups.Release();
@@ -617,6 +623,7 @@ internal sealed class Shard
     private void OnHalted(GroupHost host, Exception error)
     {
         _runner.Halted(host, error);
+        _restarts.OnHalted(host, error);
         Health.MarkChanged();
         _control.MarkChanged();
     }

@@ -197,6 +197,7 @@ internal sealed class GroupOpener
     {
         Stop = _setup.Stops.Remove(group, out CleanStop stop) ? stop : null,
         AcceptsReplay = _setup.Machines.AcceptsReplay(machine),
+        FinishedThrough = _setup.Finished.Of(group),
     };
 
     /// <summary>Makes the group, or says why it cannot be: then it is not here, and the others go on without this replica.</summary>

@@ -14,6 +14,7 @@ internal sealed class Dispatch(
     {
         foreach (GroupHost host in groups)
         {
+            runner.NoteFinished(host);
             SendMessages(host);
             if (host is { IsHalted: false, Core.Log.OutputGate: { } gate })
             {

@@ -25,6 +25,13 @@ internal sealed class OutputRunner(ShardSetup setup, DirectCalls? direct = null)
     private readonly HashSet<GroupId> _stalled = [];
     private Action<GroupHost>? _runWork;
 
+    /// <summary>Precedes all other outputs of a log.</summary>
+    public void NoteFinished(GroupHost host)
+    {
+        Slot applied = host.Core.AppliedRing.Applied;
+        setup.Finished.Note(host.Description.Group, applied, host.Core.Log.Leadership.HasPassedStart(applied));
+    }
+
     public void Run(GroupHost host)
     {
         GroupOutputs outputs = host.Outputs;
@@ -74,7 +81,18 @@ internal sealed class OutputRunner(ShardSetup setup, DirectCalls? direct = null)
     {
         foreach (ApplyMark mark in outputs.Marks)
         {
+            if (mark.Attempt == ApplyGuard.Vouched)
+            {
+                setup.Finished.Note(host.Description.Group, mark.To, coversEarlierRuns: false);
+            }
+
             _marks.Want(host, mark);
+        }
+
+        if (outputs.Unfinished is { } unfinished)
+        {
+            NodeLog.CommandUnfinished(setup.Logger, setup.Identity.Name, host.Description.Group.Value, unfinished);
+            host.Unfinished = (unfinished, host.Core.Log.SteppedAtMs);
         }
 
         _marks.Update(host);

@@ -1,4 +1,5 @@
 using Dike.Node.Groups;
+using Dike.Node.Replicated;
 
 namespace Dike.Node.Shards;
 
@@ -38,6 +39,9 @@ internal sealed class ApplyShard(int index, RunningHandler running)
 
     public string BlockedReason { get; } =
         $"Shard {index} has been running handlers for longer than the election timeout. If that lasts, event 2407 in the log names the handler.";
+
+    /// <summary>The procedure, or else the handler, that its thread is in. Null if there is none.</summary>
+    public HandlerCall? FindHandler() => running.Procedure.Find(running.Procedure.Number) ?? running.Find(running.Number);
 
     public void Begin(in Moment now) => (_now, _isDue, _ticks, _progressAt) = (now, true, 0, 0);
 

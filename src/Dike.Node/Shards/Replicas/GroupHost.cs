@@ -176,6 +176,9 @@ internal sealed class GroupHost
     /// <summary>The <see cref="Groups.Snapshots.GroupSnapshots.Failure"/> at the end of its last turn.</summary>
     public string? SnapshotFailure { get => IsHosted ? Log.SnapshotFailure : field; set; }
 
+    /// <summary>The last command of its log that no replica could finish, and the monotonic time of its rejection; or null.</summary>
+    public (string Text, long AtMs)? Unfinished { get; set; }
+
     public string Machine => _core.Machine;
 
     /// <summary>Whether the journal waits for a checkpoint of this group.</summary>

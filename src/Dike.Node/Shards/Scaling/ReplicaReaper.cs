@@ -88,6 +88,7 @@ internal sealed class ReplicaReaper(ShardSetup setup, GroupTable groups, GroupOp
                 _unsynced.Remove(group);
                 _purging.Add(group);
                 setup.Marks.Clear(new GroupId(group));
+                setup.Finished.Forget(new GroupId(group));
                 setup.Snapshots.Run(new GroupId(group), new PurgeSnapshots(IsLast: false));
             }
         }

@@ -88,6 +88,11 @@ internal sealed record ShardSetup
     /// <summary>Where marks of what is being applied are kept.</summary>
     public required IMarkStore Marks { get; init; }
 
+    public FinishedSlots Finished { get; init; } = new(memory: null, boot: 0);
+
+    /// <summary>Ends the node as a crash would, so that its supervisor starts it again.</summary>
+    public Action<Exception> EndNode { get; init; } = static _ => { };
+
     /// <summary>Says which handler runs, for whoever looks on from another thread.</summary>
     public required RunningHandler Running { get; init; }
 

@@ -12,6 +12,12 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
 {
     private const int LookTicks = 5;
 
+    /// <summary>In election timeouts. By then the handler's caller has given up, and a busy host has had its chance.</summary>
+    private const int HungAfter = 5;
+
+    private const long UnfinishedShownMs = 24 * 60 * 60 * 1_000;
+
+    private long _nowMs;
     private int _untilLook;
     private volatile DeployState _deploy;
 
@@ -38,13 +44,14 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
 
     public void MarkChanged() => _untilLook = 0;
 
-    public void EndTurn(bool isTick)
+    public void EndTurn(bool isTick, long nowMs)
     {
+        _nowMs = nowMs;
         _untilLook -= isTick ? 1 : 0;
         if (_untilLook <= 0)
         {
             _untilLook = LookTicks;
-            Outage = FindOutage() ?? (FindSnapshotFailure() is { } failure ? new Outage(IsTotal: false, failure) : null);
+            Outage = FindHang() ?? FindOutage() ?? (FindSnapshotFailure() is { } failure ? new Outage(IsTotal: false, failure) : null);
             _deploy = FindDeploy();
             ErasedKeyBytes = groups.Rings.Sum(static host => host.ErasedKeyBytes);
             Lag = Lag is null ? null : Lags().FirstOrDefault();
@@ -66,7 +73,8 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
             yield return "Its clock is more than a second off the cluster's, so it declines to lead. Set the clock.";
         }
 
-        foreach (string finding in new[] { FindSnapshotFailure(), memory.Finding, memory.Sessions.Finding, Idempotency.Finding }.OfType<string>())
+        string?[] findings = [FindHang()?.Description, FindSnapshotFailure(), memory.Finding, memory.Sessions.Finding, Idempotency.Finding];
+        foreach (string finding in findings.OfType<string>())
         {
             yield return finding;
         }
@@ -92,7 +100,23 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
 
     private static bool IsOut(GroupHost host) => host.IsHalted || host.Deploy?.Stage == DeployStage.Refused;
 
-    private IEnumerable<string> Warnings() => [.. Outboxes.Warnings, .. Builds(), .. Idempotency.Warnings, .. Growth.Warnings];
+    private IEnumerable<string> Warnings() => [.. Unfinished(), .. Outboxes.Warnings, .. Builds(), .. Idempotency.Warnings, .. Growth.Warnings];
+
+    private IEnumerable<string> Unfinished() =>
+        groups.All.Where(host => _nowMs - host.Unfinished?.AtMs < UnfinishedShownMs).Select(host => host.Unfinished!.Value.Text);
+
+    private Outage? FindHang()
+    {
+        foreach (ApplyShard shard in setup.Shards)
+        {
+            if (shard.IsBlocked && _nowMs - shard.SinceMs > HungAfter * setup.ElectionTimeout.TotalMilliseconds && shard.FindHandler() is { } call)
+            {
+                return new Outage(IsTotal: true, $"{call.Describe()} does not return, so shard {shard.Index} of this node serves nobody.");
+            }
+        }
+
+        return null;
+    }
 
     private IEnumerable<string> Builds() =>
         from host in groups.Rings

@@ -1,6 +1,8 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using Dike.Client;
+using Dike.Paxos;
 using Dike.Wire;
 
 namespace Dike.Node.Replicated;
@@ -13,19 +15,28 @@ internal sealed class ProcedureHost(AppliedRing applier, StepRunner steps, IHand
 {
     private const int KeptBytes = 64 << 10;
 
+    /// <summary>Up to so many calls, the caches are trimmed only when the procedure has ended.</summary>
+    private const int UntrimmedCalls = 16;
+
+    private readonly ProcedureBudget _budget = new(steps);
     private ArrayBufferWriter<byte> _arguments = new();
     private ExceptionDispatchInfo? _fault;
     private bool _isInProcedure;
-    private long _calls;
-    private long _argumentBytes;
+    private TimeSpan? _deadline;
 
     public int Level => applier.Tables.Level;
 
+    /// <summary>Those of the procedure that runs or has run last, with the entries that its look-ups have read.</summary>
+    public int Calls => _budget.Calls;
+
     /// <summary>The procedure's own code runs from here to <see cref="End"/>, except within its calls.</summary>
-    public void Begin(in HandlerCall procedure)
+    /// <param name="procedure">The procedure.</param>
+    /// <param name="deadline">Of a read-only one, the <see cref="AppliedRing.Now"/> after which its caller has given up.</param>
+    public void Begin(in HandlerCall procedure, TimeSpan? deadline)
     {
-        _calls = 0;
-        _argumentBytes = 0;
+        Invariant.Require(steps.IsReading || deadline is null, $"a clock would decide slot {steps.Slot}");
+        _budget.Begin(countsAll: steps.IsReading || Level >= FeatureLevels.CountedCosts);
+        _deadline = deadline;
         _isInProcedure = true;
         notes?.Enter(procedure);
     }
@@ -43,7 +54,6 @@ internal sealed class ProcedureHost(AppliedRing applier, StepRunner steps, IHand
 
     public ReadOnlySpan<byte> Call(MachineContract machine, MethodContract method, string key, ReadOnlySpan<byte> arguments)
     {
-        _argumentBytes += arguments.Length;
         _arguments.ResetWrittenCount();
         _arguments.Write(arguments);
         return Serve(machine, (method, key), static (host, ring, call) => host.Step(ring, call.method, call.key)).Span;
@@ -73,8 +83,9 @@ internal sealed class ProcedureHost(AppliedRing applier, StepRunner steps, IHand
         _isInProcedure = false;
         try
         {
-            if (_fault is null && !steps.HasStopped && TryCharge(1) && Enter(machine) is { } ring)
+            if (_fault is null && MayContinue() && Enter(machine) is { } ring)
             {
+                Trim(ring.AppliedRing);
                 result = serve(this, ring, request);
             }
         }
@@ -109,15 +120,25 @@ internal sealed class ProcedureHost(AppliedRing applier, StepRunner steps, IHand
         }
     }
 
-    private bool TryCharge(int calls)
+    private bool MayContinue()
     {
-        _calls += calls;
-        if (_calls > ProcedureResults.MostCalls)
+        // Frames of an unusual size can use up even a deep stack. This throws where an overflow would end the process.
+        RuntimeHelpers.EnsureSufficientExecutionStack();
+        if (_deadline is { } deadline && applier.Now > deadline)
         {
-            steps.Refuse(ProcedureResults.TooManyCalls(steps.Slot));
+            steps.Refuse(StoredResult.NotYet(steps.Slot, "it has abandoned the procedure, which was still running at the caller's deadline"));
         }
 
-        return !steps.HasStopped;
+        return !steps.HasStopped && _budget.TryCharge(1);
+    }
+
+    /// <summary>Otherwise each key that the procedure uses would stay live to its end. An eviction changes no result.</summary>
+    private void Trim(AppliedRing ring)
+    {
+        if (_budget.Calls > UntrimmedCalls || ring.Type.Cache.EvictsNow is not null)
+        {
+            ring.Trim();
+        }
     }
 
     private RingSteps? Enter(MachineContract machine)
@@ -150,16 +171,9 @@ internal sealed class ProcedureHost(AppliedRing applier, StepRunner steps, IHand
 
     private ReadOnlyMemory<byte> Step(RingSteps ring, MethodContract method, string key)
     {
+        _budget.BeforeStep(ring);
         ReadOnlyMemory<byte> value = steps.Call(ring, method, key, _arguments.WrittenMemory) ?? default;
-        if (steps.ChangedKeys > ProcedureResults.MostChangedKeys)
-        {
-            steps.Refuse(ProcedureResults.TooManyKeys(steps.Slot));
-        }
-        else if (_argumentBytes + steps.OutputBytes > ProcedureResults.MostBytes)
-        {
-            steps.Refuse(ProcedureResults.TooManyBytes(steps.Slot));
-        }
-
+        _budget.AfterStep(ring, _arguments.WrittenCount, value.Length);
         return value;
     }
 
@@ -170,14 +184,14 @@ internal sealed class ProcedureHost(AppliedRing applier, StepRunner steps, IHand
     /// <returns>The number of matches.</returns>
     private long LookUp(RingSteps ring, IndexRange range, int limit, List<string>? keys)
     {
-        if (limit <= 0 || ProcedureIndexes.Open(steps, ring, range) is not { } index)
+        if (limit <= 0 || ProcedureIndexes.Open(steps, ring, range) is not { } index || !_budget.TryChargeLookUp(ring, index.Reader.Definition))
         {
             return 0;
         }
 
         foreach (IndexRange filter in range.Filters)
         {
-            if (!TryCharge(filter.Selection!.Choice?.Values.Length ?? 1) || ProcedureIndexes.Open(steps, ring, filter) is null)
+            if (!_budget.TryCharge(filter.Selection!.Choice?.Values.Length ?? 1) || ProcedureIndexes.Open(steps, ring, filter) is null)
             {
                 return 0;
             }
@@ -185,9 +199,9 @@ internal sealed class ProcedureHost(AppliedRing applier, StepRunner steps, IHand
 
         var matches = new IndexMatches(index, range, ring.AppliedRing.Tables, ring.AppliedRing.Expiry, ring.At.LogTime);
         long count = 0;
-        foreach (IndexMatch match in TryCharge(matches.Ranges.Count - 1) ? matches.Ranges.Read(range) : [])
+        foreach (IndexMatch match in _budget.TryCharge(matches.Ranges.Count - 1) ? matches.Ranges.Read(range) : [])
         {
-            if (!TryCharge(1 + range.Filters.Length))
+            if (!_budget.TryCharge(1 + range.Filters.Length))
             {
                 break;
             }

@@ -2,25 +2,10 @@ using Dike.Paxos;
 
 namespace Dike.Node.Replicated;
 
-/// <summary>The limits of a procedure, and how the group refuses one. They are constants, because they decide what it comes to.</summary>
+/// <summary>How the group refuses a procedure, other than for its <see cref="ProcedureBudget">limits</see>.</summary>
 internal static class ProcedureResults
 {
-    public const int MostChangedKeys = 10_000;
-
-    /// <summary>Each entry of an index that a look-up reads counts as a call.</summary>
-    public const int MostCalls = 100_000;
-
-    /// <summary>For the arguments of all calls, and of all that they leave for later.</summary>
-    public const int MostBytes = 64 << 20;
-
-    public const string LimitCode = "procedure-too-large";
     public const string OtherLogCode = "procedure-other-log";
-
-    public static StoredResult TooManyKeys(Slot slot) => TooLarge(slot, "run commands on 10,000 keys");
-
-    public static StoredResult TooManyCalls(Slot slot) => TooLarge(slot, "make 100,000 calls, counting each entry that a look-up reads");
-
-    public static StoredResult TooManyBytes(Slot slot) => TooLarge(slot, "pass 64 MiB to its calls, timers, messages, effects and events");
 
     public static StoredResult OtherLog(Slot slot, string machine, string ring) => StoredResult.Rejected(
         slot,
@@ -40,7 +25,4 @@ internal static class ProcedureResults
 
     public static StoredResult InTransaction(Slot slot) =>
         StoredResult.Failed(slot, new NotSupportedException("A procedure is a transaction of its own, and cannot be part of another."));
-
-    private static StoredResult TooLarge(Slot slot, string limit) =>
-        StoredResult.Rejected(slot, LimitCode, $"A procedure may {limit}. This one has changed nothing. Divide its work among several calls.");
 }

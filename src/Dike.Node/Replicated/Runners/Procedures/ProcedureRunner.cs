@@ -27,6 +27,9 @@ internal sealed class ProcedureRunner
         _makeContext = MakeContext;
     }
 
+    /// <inheritdoc cref="ProcedureHost.Calls"/>
+    public int LastCalls => _host.Calls;
+
     private ProcedureWaits Waits => _applier.Commands.Waits;
 
     /// <summary>Null unless a timer or message has just run a procedure in that slot, and it was refused.</summary>
@@ -60,6 +63,11 @@ internal sealed class ProcedureRunner
             }
         }
 
+        if (result is { KeepsChanges: true })
+        {
+            _applier.Keepers.NoteProcedure(entry.Method, _steps.Growth);
+        }
+
         if (result is { MayHoldData: true } && !Sessionless.Is(entry.CommandId))
         {
             result.Participants = _steps.TagsWith(entry.Key);
@@ -84,7 +92,7 @@ internal sealed class ProcedureRunner
 
     /// <summary>Runs a read-only procedure. As for a query, a failure of the process is its answer.</summary>
     /// <returns>Null if it must wait for a transaction.</returns>
-    public StoredResult? Read(Call call, WaitId wait, long utcTicks, ApplyOutputs outputs)
+    public StoredResult? Read(Call call, WaitId wait, long utcTicks, TimeSpan timeLeft, ApplyOutputs outputs)
     {
         Slot slot = _applier.Applied;
         long time = Math.Max(_applier.LogTime, utcTicks);
@@ -100,7 +108,7 @@ internal sealed class ProcedureRunner
         StoredResult? result;
         try
         {
-            result = Invoke(call.Method, call.Key, call.Arguments.Span, slot, held: null);
+            result = Invoke(call.Method, call.Key, call.Arguments.Span, slot, held: null, _applier.Now + timeLeft);
         }
         catch (Exception error) when (HandlerFailure.IsOfTheProcess(error))
         {
@@ -129,7 +137,7 @@ internal sealed class ProcedureRunner
         StoredResult? result;
         try
         {
-            result = Invoke(entry.Method, entry.Key, entry.Arguments.Span, slot, held);
+            result = Invoke(entry.Method, entry.Key, entry.Arguments.Span, slot, held, deadline: null);
         }
         catch (Exception error) when (HandlerFailure.IsOfTheProcess(error) && error is not GroupHaltedException)
         {
@@ -149,10 +157,10 @@ internal sealed class ProcedureRunner
 
     /// <summary>Runs the code, and commits its steps if it succeeds.</summary>
     /// <returns>Null if it has met an obstacle.</returns>
-    private StoredResult? Invoke(uint method, string key, ReadOnlySpan<byte> arguments, Slot slot, HeldCommand? held)
+    private StoredResult? Invoke(uint method, string key, ReadOnlySpan<byte> arguments, Slot slot, HeldCommand? held, TimeSpan? deadline)
     {
         StoredResult result;
-        _host.Begin(new HandlerCall(_applier.Description, _applier.Contract, method, key, slot));
+        _host.Begin(new HandlerCall(_applier.Description, _applier.Contract, method, key, slot), deadline);
         try
         {
             var call = new MachineCall(method, arguments, _scratch);

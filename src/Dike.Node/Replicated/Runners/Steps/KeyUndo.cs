@@ -5,6 +5,9 @@ internal struct KeyUndo
 {
     public required string Key { get; init; }
 
+    /// <summary>Counts the changed keys of the ring, from 0.</summary>
+    public required int Place { get; init; }
+
     public bool Existed { get; set; }
 
     /// <inheritdoc cref="KeyRecord.Changed"/>
@@ -13,8 +16,7 @@ internal struct KeyUndo
     /// <summary>A machine with that state, or null if <see cref="Export"/> has it.</summary>
     public object? Machine { get; set; }
 
-    /// <summary>Where its export is among the saved bytes.</summary>
-    public Range Export { get; set; }
+    public ReadOnlyMemory<byte> Export { get; set; }
 
     /// <summary>Whether the key's machine has been made anew in this entry, so that it shares no object with a static on any replica.</summary>
     public bool IsRestored { get; set; }

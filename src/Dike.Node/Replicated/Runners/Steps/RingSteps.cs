@@ -22,10 +22,10 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
 
     private readonly MachineType _type = applier.Type;
     private readonly StateTable _states = applier.States;
+    private readonly ArrayBufferWriter<byte> _saved = new();
     private ChangeLog? _log = applier.Type.HasStateCollections ? new() : null;
     private Dictionary<string, int> _places = new(StringComparer.Ordinal);
     private List<KeyUndo> _undos = [];
-    private ArrayBufferWriter<byte> _saved = new();
     private Dictionary<string, List<string>>? _gainers;
     private ApplyContext _at;
     private int _timersSet;
@@ -34,6 +34,8 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
     public AppliedRing AppliedRing => applier;
 
     public ref readonly ApplyContext At => ref _at;
+
+    public KeyCosts Costs { get; } = new(applier.States);
 
     /// <summary>Whether it takes part in an entry that is being applied.</summary>
     public bool IsWriting
@@ -150,6 +152,11 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
             {
                 _states.Replace(undo.Key, machine: null);
             }
+
+            if (Costs.IsWeighed(undo.Place))
+            {
+                applier.Trim();
+            }
         }
 
         List<string> warnings = applier.Tables.ErasureWarnings;
@@ -175,14 +182,14 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
 
         _places.Clear();
         _undos.Clear();
+        Costs.Clear();
         _saved.ResetWrittenCount();
         runner.Handler.DropLog();
         runner.Handler.Tickets.Promised.Clear();
-        if (_undos.Capacity > KeptKeys || _saved.Capacity > KeptBytes)
+        if (_undos.Capacity > KeptKeys)
         {
             _places = new(StringComparer.Ordinal);
             _undos = [];
-            _saved = new();
         }
     }
 
@@ -195,21 +202,28 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
         }
 
         BeforeChange(entry.Key, ref kept);
-        if (Prepare(ref kept, entry) is { } failure)
+        ref KeyUndo undo = ref UndoOf(entry.Key, out bool isNew);
+        if (((isNew ? Save(ref undo, ref kept) : null) ?? Prepare(ref undo, ref kept, entry.Method)) is { } failure)
         {
             return new CommandOutcome(StoredResult.Failed(at.Slot, failure));
         }
 
-        CommandOutcome outcome = runner.RunStep(ref kept, entry, held, at, RunKind.Step, _log);
-        if (outcome.Result.KeepsChanges && runner.Handler.IsForgotten)
+        CommandOutcome outcome = runner.RunStep(ref kept, entry, held, at, RunKind.Step, LogOf(undo));
+        if (!outcome.Result.KeepsChanges)
+        {
+            return outcome;
+        }
+
+        if (runner.Handler.IsForgotten)
         {
             _states.Drop(entry.Key);
         }
-        else if (outcome.Result.KeepsChanges)
+        else
         {
             _states.NoteChange(ref kept, entry.Arguments.Length);
         }
 
+        Costs.NoteCommand(undo.Place, entry.Key);
         return outcome;
     }
 
@@ -222,12 +236,14 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
             return outcome;
         }
 
-        UndoOf(entry.Key, out _).IsRestored = true;
+        ref KeyUndo undo = ref UndoOf(entry.Key, out _);
+        undo.IsRestored = true;
         if (!runner.Handler.IsForgotten)
         {
             _states.Put(entry.Key, kept);
         }
 
+        Costs.NoteCommand(undo.Place, entry.Key);
         return outcome;
     }
 
@@ -276,22 +292,19 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
         UndoPoints.Detach(ref kept);
     }
 
-    /// <returns>Why the command must not run, or null.</returns>
-    private Exception? Prepare(ref KeptMachine kept, in LogEntry entry)
-    {
-        ref KeyUndo undo = ref UndoOf(entry.Key, out bool isNew);
-        if (isNew && Save(ref undo, ref kept) is { } failure)
-        {
-            return failure;
-        }
+    /// <summary>A key whose undo is an export needs no log of its collections, which would keep them in memory after an eviction.</summary>
+    private ChangeLog? LogOf(in KeyUndo undo) => _log is not null && undo is { Existed: true, Machine: null } ? new ChangeLog() : _log;
 
-        if (undo.IsRestored || !runner.ChecksState(entry.Method))
+    /// <returns>Why the command must not run, or null.</returns>
+    private Exception? Prepare(ref KeyUndo undo, ref KeptMachine kept, uint method)
+    {
+        if (undo.IsRestored || !runner.ChecksState(method))
         {
             return null;
         }
 
         // An earlier command may have stored a static object, of which a restored replica has a copy. The check must not depend on that.
-        if (!_states.TryCopy(kept.Machine, out object? copy, out failure))
+        if (!_states.TryCopy(kept.Machine, out object? copy, out Exception? failure))
         {
             return failure;
         }
@@ -309,28 +322,50 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
         undo.UniqueMembers = _type.HasUniqueRules ? _type.ReadUniqueMembers(kept.Machine) : null;
     }
 
-    /// <summary>Takes the cheapest copy that the types of the state allow.</summary>
+    /// <summary>Takes the cheapest copy that the types of the state allow. A key that is weighed keeps its export, which is smallest.</summary>
+    /// <returns>Why the command must not run, or null.</returns>
     private Exception? Save(ref KeyUndo undo, ref KeptMachine kept)
     {
         Remember(ref undo, kept);
+        bool isWeighed = Costs.IsWeighed(undo.Place);
+        bool hasFields = !_type.HasStateCollections && _type.Contract.Undo == UndoKind.Fields;
         Exception? failure = null;
+        if ((isWeighed || !(hasFields || _type.HasStateCollections)) && _states.TryExport(kept.Machine, out ReadOnlySpan<byte> state, out failure))
+        {
+            undo.Machine = null;
+            undo.Export = CopyOf(state);
+        }
+
+        if (isWeighed)
+        {
+            Costs.NoteSize(undo.Place, undo.Export.Length);
+        }
+
+        if (hasFields)
+        {
+            undo.Machine = FieldRollback.Copy(kept.Machine);
+            return null;
+        }
+
         if (_type.HasStateCollections)
         {
             kept.Machine = runner.TryCopy(kept.Machine, out object? fork, out failure) ? fork : kept.Machine;
             undo.IsRestored = true;
         }
-        else if (_type.Contract.Undo == UndoKind.Fields)
-        {
-            undo.Machine = FieldRollback.Copy(kept.Machine);
-        }
-        else if (_states.TryExport(kept.Machine, out ReadOnlySpan<byte> state, out failure))
-        {
-            undo.Machine = null;
-            undo.Export = _saved.WrittenCount..(_saved.WrittenCount + state.Length);
-            _saved.Write(state);
-        }
 
         return failure;
+    }
+
+    /// <summary>Only the first bytes share a buffer, because its growth would double them.</summary>
+    private ReadOnlyMemory<byte> CopyOf(ReadOnlySpan<byte> state)
+    {
+        if (_saved.WrittenCount + state.Length > KeptBytes)
+        {
+            return state.ToArray();
+        }
+
+        _saved.Write(state);
+        return _saved.WrittenMemory[^state.Length..];
     }
 
     private ref KeyUndo UndoOf(string key, out bool isNew)
@@ -340,7 +375,8 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
         if (isNew)
         {
             index = _undos.Count;
-            _undos.Add(new KeyUndo { Key = key });
+            _undos.Add(new KeyUndo { Key = key, Place = index });
+            Costs.Add();
         }
 
         return ref CollectionsMarshal.AsSpan(_undos)[index];
@@ -364,7 +400,7 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
 
     private object Import(in KeyUndo undo)
     {
-        if (_type.TryImport(_saved.WrittenSpan[undo.Export], out object? machine, out Exception? failure))
+        if (_type.TryImport(undo.Export.Span, out object? machine, out Exception? failure))
         {
             return machine;
         }

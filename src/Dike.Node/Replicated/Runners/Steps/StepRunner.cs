@@ -4,6 +4,7 @@ using Dike.Compatibility;
 using Dike.Inspection;
 using Dike.Paxos;
 using Dike.Wire;
+using Microsoft.Extensions.Logging;
 
 namespace Dike.Node.Replicated;
 
@@ -17,6 +18,12 @@ internal sealed class StepRunner(AppliedRing applier)
     /// <summary>One large procedure must not hold memory for good.</summary>
     private const int KeptSteps = 1_024;
 
+    /// <summary>The lines of all steps wait for the commit. They are not replicated, so too many must not reject it.</summary>
+    private const int MostLines = 10_000;
+
+    private static readonly HandlerLine[] Overflow =
+        [new(LogLevel.Warning, default, new("These commands have logged more than 10,000 lines, and the rest were dropped.", []), null, [])];
+
     private readonly List<RingSteps> _rings = [];
     private readonly List<(AppliedRing Ring, string Key, MethodContract? Method)> _visits = [];
     private readonly List<(AppliedRing Ring, uint Method, CommandOutput Output)> _outputs = [];
@@ -29,6 +36,7 @@ internal sealed class StepRunner(AppliedRing applier)
     private bool _isHolder;
     private bool _isCommitted;
     private int _commands;
+    private int _lines;
 
     /// <summary>What the steps come to, with the name of the step that has caused it as the value.</summary>
     public StoredResult? Refusal { get; private set; }
@@ -56,6 +64,14 @@ internal sealed class StepRunner(AppliedRing applier)
 
     /// <summary>The arguments of all timers, messages, effects and events so far.</summary>
     public long OutputBytes { get; private set; }
+
+    /// <summary>How many of those there are, with the answers to tickets and the delegates of replies.</summary>
+    public int OutputItems { get; private set; }
+
+    /// <summary>The values of those answers.</summary>
+    public long AnswerBytes { get; private set; }
+
+    public StepGrowth Growth { get; private set; }
 
     /// <summary>The rings that take part so far. A claim may add one.</summary>
     public IReadOnlyList<RingSteps> Rings => _rings;
@@ -300,6 +316,10 @@ internal sealed class StepRunner(AppliedRing applier)
         NeedsClaimCalls = false;
         ChangedKeys = 0;
         OutputBytes = 0;
+        OutputItems = 0;
+        AnswerBytes = 0;
+        Growth = default;
+        _lines = 0;
     }
 
     private StoredResult Command(RingSteps ring, MethodContract method, string key, ReadOnlyMemory<byte> arguments)
@@ -308,9 +328,11 @@ internal sealed class StepRunner(AppliedRing applier)
         Expire(ring, key);
         int number = ++_commands;
         int changed = ring.Changed.Length;
+        int keys = ring.AppliedRing.States.Count;
         var entry = new LogEntry(LogEntryKind.Command, 0, _commandId, 0, default, method.Tag, key, arguments);
         CommandOutcome outcome = ring.Run(entry, _held is null ? null : new HeldStep(_held, number), number);
         ChangedKeys += ring.Changed.Length - changed;
+        Growth = Growth.With(ring.AppliedRing.States.Count - keys, arguments.Length);
         IsRejectedByHandler = outcome.IsRejectedByHandler;
         if (outcome.Result.IsDeferred || outcome.Result.IsComputedElsewhere)
         {
@@ -318,6 +340,7 @@ internal sealed class StepRunner(AppliedRing applier)
                 "Its reply is deferred or computed by a delegate, and neither a procedure nor a transaction waits for one. Send it by itself."));
         }
 
+        OutputItems += outcome.Tail?.Then.Length ?? 0;
         if (_isHolder && outcome.Tail is { Then.Length: > 0 } tail)
         {
             var reply = new ReplyWork(_commandId, key, ring.AppliedRing.Contract.Name, null, tail);
@@ -329,6 +352,8 @@ internal sealed class StepRunner(AppliedRing applier)
             _outputs.Add((ring.AppliedRing, method.Tag, outcome.Output));
             OutputBytes += outcome.Output.Timers.Sum(timer => (long)timer.Arguments.Length);
             OutputBytes += outcome.Output.Drafts.Sum(draft => (long)draft.Item.Arguments.Length);
+            OutputItems += outcome.Output.Timers.Length + outcome.Output.Drafts.Length + outcome.Output.Answers.Length;
+            AnswerBytes += outcome.Output.Answers.Sum(answer => (long)answer.Result.Value.Length);
         }
 
         return outcome.Result;
@@ -343,13 +368,14 @@ internal sealed class StepRunner(AppliedRing applier)
         }
 
         HandlerLog log = lines with { Trace = applier.TraceOf(_commandId) };
-        if (result.KeepsChanges)
-        {
-            _logs.Add((ring.AppliedRing, log));
-        }
-        else
+        if (!result.KeepsChanges)
         {
             OutputsOf(ring.AppliedRing).Logs.Add(log);
+        }
+        else if (_lines <= MostLines)
+        {
+            _lines += log.Lines.Count;
+            _logs.Add((ring.AppliedRing, _lines > MostLines ? log with { Lines = Overflow } : log));
         }
     }
 

@@ -89,7 +89,7 @@ internal sealed class TransactionRunner(AppliedRing applier, CommandRunner runne
             applier.Skipped.Parts.Add(slot, part);
         }
 
-        return SkippedSlots.Outcome(slot);
+        return applier.Skipped.Outcome(slot);
     }
 
     /// <summary>Applies what a leader has proposed by itself, unless that has a command run.</summary>
