@@ -44,8 +44,8 @@ internal sealed class HandlerPatrol(
         foreach (HandlerCall call in Overdue(_hung))
         {
             NodeLog.HandlerHangs(
-                logger, node, call.Machine.Name, call.MethodName(), call.Key, call.Slot, call.Group.Group.Value, call.Group.Ring, call.Group.Partition,
-                grace + (HungAfter * electionTimeout));
+                logger, node, call.Machine.Name, call.MethodName(), call.Key, call.Slot, call.Group.Group.Value, call.Group.Ring,
+                call.Group.Partition, grace + (HungAfter * electionTimeout));
         }
     }
 
