@@ -217,13 +217,7 @@ public sealed class WatchTests
         Viewer<int>[] viewers = [.. Enumerable.Range(0, 12).Select(_ => new Viewer<int>(dial.WatchZerosAsync().Select(zeros => zeros.Length)))];
         await run.WaitAsync(0.1);
         await dial.AddAsync(1 << 20);
-
-        // The rest follows with the next tick, which a longer pause could include.
-        while (viewers[0].Seen.Count < 2)
-        {
-            await run.WaitAsync(0.001);
-        }
-
+        await run.Cluster.UntilAsync("the first answers", () => viewers[0].Seen.Count == 2);
         Assert.Equal(8, viewers.Count(viewer => viewer.Seen.Count == 2));
         await run.WaitAsync(0.5);
 
