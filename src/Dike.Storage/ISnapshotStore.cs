@@ -24,6 +24,12 @@ internal interface ISnapshotStore
     ISnapshotDraft Begin(GroupId group, int blockBytes, SnapshotInfo? snapshot = null);
 
     /// <summary>
+    /// As <see cref="Begin"/>, for a snapshot that probably differs little from the group's last one. A store may write only the difference, and
+    /// then keeps and lists the earlier snapshot as long as this one. The draft throws <see cref="LogDamagedException"/> if that is gone meanwhile.
+    /// </summary>
+    ISnapshotDraft BeginPatch(GroupId group, int blockBytes, SnapshotInfo? snapshot = null) => Begin(group, blockBytes, snapshot);
+
+    /// <summary>
     /// Drops the snapshots of a group that stand behind a slot: a process that ended before its log named them has left them. If they stayed, the next one saved would push out
     /// the one that the log does name, and a crash before the log names the new one would leave a log whose beginning is nowhere.
     /// </summary>

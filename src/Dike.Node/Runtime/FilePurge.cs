@@ -48,8 +48,7 @@ internal sealed class FilePurge(DataDirectory directory, ILogStore log, Snapshot
     private bool DropOlder(GroupId group)
     {
         bool isHere = _snapshots.TryGetValue(group, out Slot slot);
-        files.DropBefore(group, slot);
-        return (isHere || files.List(group).Count == 0) && disk?.Of(group.Value).TryPurge(slot) != false;
+        return files.DropBefore(group, slot) && (isHere || files.List(group).Count == 0) && disk?.Of(group.Value).TryPurge(slot) != false;
     }
 
     private IEnumerable<string> RewriteSharedFiles()

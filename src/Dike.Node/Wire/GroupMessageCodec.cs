@@ -79,6 +79,9 @@ internal static class GroupMessageCodec
                 writer.Int64(stuck.Slot.Value);
                 writer.Bool(stuck.HasApplied);
                 break;
+            case TrailReport trail:
+                Write(writer, trail);
+                break;
             default:
                 throw new InvalidOperationException($"{message.Kind} has no bytes");
         }
@@ -105,9 +108,33 @@ internal static class GroupMessageCodec
             GroupMessageKind.SkipAsked => ReadSkip(ref reader),
             GroupMessageKind.SkipAnswered => new SkipAnswered(ReadSkip(ref reader), reader.Bool()),
             GroupMessageKind.SlotReport => new SlotReport(new Slot(reader.Int64()), reader.Bool()),
+            GroupMessageKind.TrailReport => Trail(ref reader),
             _ => throw new InvalidFrameException($"group message of unknown kind {kind}"),
         };
         return message.Invalid() is { } reason ? throw new InvalidFrameException($"{message.Kind}: {reason}") : message;
+    }
+
+    private static void Write(WireWriter writer, TrailReport trail)
+    {
+        writer.Int64(trail.Slot.Value);
+        writer.List(trail.Marks, writer.UInt16);
+        writer.List(trail.Rings, ring =>
+        {
+            writer.Int32(ring.Group);
+            writer.UInt32(ring.Hash);
+        });
+    }
+
+    private static TrailReport Trail(ref WireReader reader)
+    {
+        var slot = new Slot(reader.Int64());
+        ushort[] marks = new ushort[reader.Count(sizeof(ushort), 2 * SlotMarks.Capacity)];
+        for (int index = 0; index < marks.Length; index++)
+        {
+            marks[index] = reader.UInt16();
+        }
+
+        return new TrailReport(slot, [.. marks], reader.List(static (ref one) => (one.Int32(), one.UInt32())));
     }
 
     private static void Write(WireWriter writer, SkipAsked asked)

@@ -12,7 +12,7 @@ namespace Dike.Storage;
 internal sealed class SnapshotFiles : ISnapshotStore
 {
     internal const string DirectoryName = "snapshots";
-    private const string Suffix = ".snapshot";
+    private const string Suffix = SnapshotPaths.Suffix;
     private const string PackSuffix = ".pack";
     internal const string NewSuffix = ".new";
     private readonly DataDirectory _directory;
@@ -85,12 +85,10 @@ internal sealed class SnapshotFiles : ISnapshotStore
             store.OpenPack(name);
         }
 
-        foreach (string[] parts in names.Where(name => name.EndsWith(Suffix, StringComparison.Ordinal)).Select(name => name[..^Suffix.Length].Split('-')))
+        // A crash can leave a patch beside the whole snapshot that has replaced it.
+        foreach (string name in names.OrderBy(name => name.EndsWith(SnapshotPaths.PatchSuffix, StringComparison.Ordinal)))
         {
-            if (NumberOf(parts[0]) is <= int.MaxValue and long group && NumberOf(parts[^1]) is > 0 and long slot)
-            {
-                store._index.AddLoose(new SnapshotName(new GroupId((int)group), new Slot(slot)), mayBePacked: true);
-            }
+            store.OpenLoose(name);
         }
 
         return store;
@@ -100,14 +98,34 @@ internal sealed class SnapshotFiles : ISnapshotStore
     public ISnapshotDraft Begin(GroupId group, int blockBytes, SnapshotInfo? snapshot = null)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(blockBytes, 1);
-        string path = Path.Combine(_path, string.Create(CultureInfo.InvariantCulture, $"{group.Value}-{Interlocked.Increment(ref _drafts)}{Suffix}{NewSuffix}"));
-        if (snapshot is not null && _left.Take(group, snapshot, blockBytes, path) is { } table)
+        DraftFile file = NextDraft(group);
+        if (snapshot is not null && _left.Take(group, snapshot, blockBytes, file.Path) is { } table)
         {
-            return SnapshotFileDraft.Resume(this, _files, path, table);
+            return SnapshotFileDraft.Resume(this, file, table);
         }
 
         RequireSpace(group, snapshot?.Bytes ?? 0);
-        return new SnapshotFileDraft(this, _files, path, group, blockBytes, snapshot);
+        return new SnapshotFileDraft(this, file, group, blockBytes, snapshot);
+    }
+
+    /// <inheritdoc/>
+    public ISnapshotDraft BeginPatch(GroupId group, int blockBytes, SnapshotInfo? snapshot = null)
+    {
+        try
+        {
+            using SnapshotFileReader? last = List(group) is [var slot, ..] && !(snapshot?.Slot <= slot) ? OpenSnapshot(new(group, slot)) : null;
+            if (last is not null && PatchDraft.ChooseBase(last, blockBytes) is { } chosen)
+            {
+                var search = new PatchSearch(chosen.TryRead, chosen.Snapshot.Bytes, blockBytes);
+                return new PatchDraft(this, NextDraft(group), new SnapshotName(group, chosen.Snapshot.Slot), search, blockBytes);
+            }
+        }
+        catch (LogDamagedException)
+        {
+            // A whole snapshot replaces the damaged one.
+        }
+
+        return Begin(group, blockBytes, snapshot);
     }
 
     /// <inheritdoc/>
@@ -115,7 +133,7 @@ internal sealed class SnapshotFiles : ISnapshotStore
     {
         // What comes back, after a crash or out of a pack, is dropped again when the group is opened next, which is before it saves anything.
         bool losesAll = slot == Slot.None && List(group).Count > 0;
-        Keep(group, slot).ForEach(_files.Delete);
+        DeleteInOrder(Keep(group, slot), _files.Delete);
         if (losesAll)
         {
             // A drained node saves no more snapshots, so nothing else would free its packs.
@@ -153,20 +171,29 @@ internal sealed class SnapshotFiles : ISnapshotStore
     }
 
     /// <summary>Drops a group's snapshots before one that its synced log names.</summary>
-    internal void DropBefore(GroupId group, Slot slot)
+    /// <returns>False if a patch that has just been saved needs one of them: call it again.</returns>
+    /// <exception cref="IOException">A patch that needs one cannot be rewritten whole.</exception>
+    internal bool DropBefore(GroupId group, Slot slot)
     {
+        SnapshotName[] patches;
+        lock (_gate)
+        {
+            IEnumerable<SnapshotName> kept = _index.SlotsOf(group).Where(one => one >= slot).Select(one => new SnapshotName(group, one));
+            patches = [.. kept.Where(name => _index.BaseOf(name) < slot)];
+        }
+
+        Array.ForEach(patches, RewriteWhole);
         List<string> unused;
         lock (_saving)
         {
             lock (_gate)
             {
-                List<SnapshotName> older = [.. _index.SlotsOf(group).Where(one => one < slot).Select(one => new SnapshotName(group, one))];
-                unused = LoosePathsOf(older);
-                older.ForEach(_index.Remove);
+                unused = Drop(_index.Besides(group, _index.SlotsOf(group).Where(one => one >= slot)));
             }
         }
 
-        unused.ForEach(DeleteSlowly);
+        DeleteInOrder(unused, DeleteSlowly);
+        return List(group).All(one => one >= slot);
     }
 
     /// <summary>Replaces the packs that hold dropped snapshots, and deletes the drafts of the last process.</summary>
@@ -236,15 +263,22 @@ internal sealed class SnapshotFiles : ISnapshotStore
     }
 
     /// <summary>A draft is written to its end: gives it its name, and drops what is older than the last two.</summary>
-    internal void Adopt(string draft, GroupId group, SnapshotInfo snapshot, long length)
+    /// <exception cref="LogDamagedException">It is a patch, and its base was dropped meanwhile.</exception>
+    internal void Adopt(string draft, GroupId group, SnapshotInfo snapshot, long length, Slot? baseSlot = null)
     {
         var name = new SnapshotName(group, snapshot.Slot);
+        string path = Path.Combine(_path, SnapshotPaths.FileOf(name, baseSlot));
         List<string> unused;
         lock (_saving)
         {
+            if (baseSlot is { } needed && !List(group).Contains(needed))
+            {
+                throw MissingBase(draft, needed);
+            }
+
             try
             {
-                _files.Rename(draft, LoosePathOf(name));
+                _files.Rename(draft, path);
             }
             catch (IOException error) when (DiskFullException.IsCauseOf(error))
             {
@@ -255,16 +289,21 @@ internal sealed class SnapshotFiles : ISnapshotStore
             NoteLength(length);
             lock (_gate)
             {
-                _index.AddLoose(name, mayBePacked: snapshot.Bytes <= PackDraft.LargestSnapshot);
+                unused = _index.Contains(name) ? [.. LoosePathsOf([name]).Except([path])] : [];
+                AddLoose(name, baseSlot, mayBePacked: snapshot.Bytes <= PackDraft.LargestSnapshot);
             }
 
-            unused = Keep(group, through: new Slot(long.MaxValue));
+            unused.AddRange(Keep(group, through: new Slot(long.MaxValue)));
             Pack();
         }
 
         _left.Overtake(group, snapshot.Slot);
-        unused.ForEach(DeleteSlowly);
+        DeleteInOrder(unused, DeleteSlowly);
     }
+
+    /// <summary>Opens the base of the patch at a path.</summary>
+    /// <exception cref="LogDamagedException">It is missing or damaged.</exception>
+    internal SnapshotFileReader OpenBase(SnapshotName name, string patch) => OpenSnapshot(name) ?? throw MissingBase(patch, name.Slot);
 
     /// <summary>A snapshot that took the last bytes would leave none for the documents, without which no segment can be given up.</summary>
     /// <exception cref="DiskFullException">So many are not free.</exception>
@@ -292,15 +331,82 @@ internal sealed class SnapshotFiles : ISnapshotStore
             IsLoss = isLoss,
         };
 
-    private static long? NumberOf(string text) => long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number : null;
+    private static LogDamagedException MissingBase(string patch, Slot slot) =>
+        Damaged(patch, 0, $"it needs the snapshot of slot {slot}, which is missing");
+
+    private DraftFile NextDraft(GroupId group)
+    {
+        string name = string.Create(CultureInfo.InvariantCulture, $"{group.Value}-{Interlocked.Increment(ref _drafts)}{Suffix}{NewSuffix}");
+        return new DraftFile(this, _files, Path.Combine(_path, name), group);
+    }
+
+    /// <summary>Deletes files, the newest first. A crash must not bring a patch back without its base.</summary>
+    private void DeleteInOrder(List<string> paths, Action<string> delete)
+    {
+        foreach (string path in paths)
+        {
+            delete(path);
+            if (path.EndsWith(SnapshotPaths.PatchSuffix, StringComparison.Ordinal))
+            {
+                _files.SyncDirectory(_path);
+            }
+        }
+    }
+
+    private void RewriteWhole(SnapshotName name)
+    {
+        using SnapshotFileReader? patch = OpenSnapshot(name);
+        if (patch is null)
+        {
+            return;
+        }
+
+        using var draft = new SnapshotFileDraft(this, NextDraft(name.Group), name.Group, patch.BlockBytes, known: null);
+        byte[] block = new byte[patch.BlockBytes];
+        for (int index = 0; index < patch.Footer.Checksums.Length; index++)
+        {
+            draft.Write(index, block.AsSpan(0, patch.Read(index, block)));
+        }
+
+        draft.Complete(patch.Snapshot);
+    }
+
+    private void OpenLoose(string file)
+    {
+        if (SnapshotPaths.Parse(file) is not var (name, baseSlot))
+        {
+            return;
+        }
+
+        if (baseSlot is not null && _index.Contains(name))
+        {
+            _files.Delete(Path.Combine(_path, file));
+        }
+        else
+        {
+            AddLoose(name, baseSlot, mayBePacked: true);
+        }
+    }
+
+    private void AddLoose(SnapshotName name, Slot? baseSlot, bool mayBePacked)
+    {
+        if (baseSlot is { } slot)
+        {
+            _index.AddPatch(name, slot);
+        }
+        else
+        {
+            _index.AddLoose(name, mayBePacked);
+        }
+    }
 
     private void DeleteSlowly(string path) => _files.DeleteSlowly(path, new Pace(Rest).Rest);
 
-    private string LoosePathOf(SnapshotName name) => Path.Combine(_path, string.Create(CultureInfo.InvariantCulture, $"{name.Group.Value}-{name.Slot.Value:d20}{Suffix}"));
+    private string LoosePathOf(SnapshotName name) => Path.Combine(_path, SnapshotPaths.FileOf(name, _index.BaseOf(name)));
 
     private void OpenPack(string name)
     {
-        if (NumberOf(name[..^PackSuffix.Length]) is not long number)
+        if (SnapshotPaths.NumberOf(name[..^PackSuffix.Length]) is not long number)
         {
             return;
         }
@@ -348,11 +454,22 @@ internal sealed class SnapshotFiles : ISnapshotStore
 
         try
         {
-            NoteLength(file.Length);
-            var footer = SnapshotFooter.Read(file);
-            return footer.Group == name.Group && footer.Snapshot.Slot == name.Slot
+            PatchTable? patch = file.Path.EndsWith(SnapshotPaths.PatchSuffix, StringComparison.Ordinal) ? PatchTable.Read(file) : null;
+            NoteLength(patch?.Footer.Snapshot.Bytes ?? file.Length);
+            SnapshotFooter footer = patch?.Footer ?? SnapshotFooter.Read(file);
+            if (footer.Group != name.Group || footer.Snapshot.Slot != name.Slot)
+            {
+                throw Damaged(file.Path, 0, $"it is the snapshot of slot {footer.Snapshot.Slot} of group {footer.Group}");
+            }
+
+            return patch is null
                 ? new SnapshotFileReader(file, footer)
-                : throw Damaged(file.Path, 0, $"it is the snapshot of slot {footer.Snapshot.Slot} of group {footer.Group}");
+                : new SnapshotFileReader(file, footer) { Patch = patch, Base = OpenBase(name with { Slot = patch.BaseSlot }, file.Path) };
+        }
+        catch (LogDamagedException) when (IsReplaced(name, file.Path))
+        {
+            file.Dispose();
+            return OpenSnapshot(name);
         }
         catch
         {
@@ -361,18 +478,27 @@ internal sealed class SnapshotFiles : ISnapshotStore
         }
     }
 
-    /// <summary>Keeps the last two of a group up to a slot, and drops the others.</summary>
+    /// <summary>Whether a patch was dropped or rewritten whole since its file was opened, so that its base may be gone.</summary>
+    private bool IsReplaced(SnapshotName name, string path) =>
+        path.EndsWith(SnapshotPaths.PatchSuffix, StringComparison.Ordinal)
+        && Path.GetFileName(PathOf(name.Group, name.Slot)) != Path.GetFileName(path);
+
+    /// <summary>Keeps the last two of a group up to a slot with their bases, and drops the others.</summary>
     /// <returns>The files that are to be deleted.</returns>
     private List<string> Keep(GroupId group, Slot through)
     {
         lock (_gate)
         {
-            IEnumerable<Slot> kept = _index.SlotsOf(group).Where(slot => slot <= through).Take(ISnapshotStore.Kept);
-            List<SnapshotName> dropped = [.. _index.SlotsOf(group).Except(kept).Select(slot => new SnapshotName(group, slot))];
-            List<string> unused = LoosePathsOf(dropped);
-            dropped.ForEach(_index.Remove);
-            return unused;
+            return Drop(_index.Besides(group, _index.SlotsOf(group).Where(slot => slot <= through).Take(ISnapshotStore.Kept)));
         }
+    }
+
+    /// <returns>The files that are to be deleted.</returns>
+    private List<string> Drop(List<SnapshotName> names)
+    {
+        List<string> unused = LoosePathsOf(names);
+        names.ForEach(_index.Remove);
+        return unused;
     }
 
     private List<string> LoosePathsOf(IEnumerable<SnapshotName> names) => [.. names.Where(name => _index.FindPacked(name) is null).Select(LoosePathOf)];

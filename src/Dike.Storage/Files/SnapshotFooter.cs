@@ -20,6 +20,13 @@ internal sealed record SnapshotFooter(GroupId Group, SnapshotInfo Snapshot, int 
     /// <summary>The length of a block's place in the file: whole pages.</summary>
     public int PlaceBytes => BlockFormat.RoundUp(BlockBytes);
 
+    /// <summary>A single block may be much shorter than announced, and takes no more place than it needs.</summary>
+    public static SnapshotFooter Of(GroupId group, SnapshotInfo snapshot, int blockBytes, Func<int, ulong> checksumOf)
+    {
+        int count = (int)((snapshot.Bytes + blockBytes - 1) / blockBytes);
+        return new SnapshotFooter(group, snapshot, (int)Math.Min(blockBytes, snapshot.Bytes), [.. Enumerable.Range(0, count).Select(checksumOf)]);
+    }
+
     /// <summary>Where block <paramref name="index"/> begins.</summary>
     public long OffsetOf(int index) => (long)index * PlaceBytes;
 

@@ -19,6 +19,7 @@ internal sealed class SnapshotIndex
     private readonly Dictionary<SnapshotName, PackedSnapshot> _packed = [];
     private readonly List<SnapshotPack> _packs = [];
     private readonly List<SnapshotName> _candidates = [];
+    private readonly Dictionary<SnapshotName, Slot> _bases = [];
 
     /// <summary>The loose ones that are not known to be too large for a pack, the oldest first.</summary>
     public IReadOnlyList<SnapshotName> Candidates => _candidates;
@@ -33,6 +34,36 @@ internal sealed class SnapshotIndex
 
     /// <summary>Null if it is loose, or not there.</summary>
     public PackedSnapshot? FindPacked(SnapshotName name) => _packed.GetValueOrDefault(name);
+
+    /// <summary>The slot of its base, or null unless it is a patch.</summary>
+    public Slot? BaseOf(SnapshotName name) => _bases.TryGetValue(name, out Slot slot) ? slot : null;
+
+    /// <summary>The snapshots of a group that are not among some, nor needed as their bases. The newest is first.</summary>
+    public List<SnapshotName> Besides(GroupId group, IEnumerable<Slot> kept)
+    {
+        HashSet<Slot> needed = [.. kept];
+        List<SnapshotName> others = [];
+        foreach (SnapshotName name in SlotsOf(group).Select(slot => new SnapshotName(group, slot)))
+        {
+            if (!needed.Contains(name.Slot))
+            {
+                others.Add(name);
+            }
+            else if (BaseOf(name) is { } slot)
+            {
+                needed.Add(slot);
+            }
+        }
+
+        return others;
+    }
+
+    /// <summary>It is a patch from now on, which no pack takes.</summary>
+    public void AddPatch(SnapshotName name, Slot baseSlot)
+    {
+        Add(name);
+        _bases.Add(name, baseSlot);
+    }
 
     /// <summary>It is in a file of its own from now on, wherever one of its name was.</summary>
     public void AddLoose(SnapshotName name, bool mayBePacked)
@@ -68,6 +99,7 @@ internal sealed class SnapshotIndex
     public void Remove(SnapshotName name)
     {
         _slots[name.Group] = SlotsOf(name.Group).Remove(name.Slot);
+        _bases.Remove(name);
         if (_packed.Remove(name, out PackedSnapshot? entry))
         {
             entry.Pack.LiveBytes -= entry.Footer.Snapshot.Bytes;

@@ -170,6 +170,12 @@ internal static class FeatureLevels
     /// <summary>The members of a group reject a command that none of them can finish, without an operator.</summary>
     public const int UnfinishedCommands = 9;
 
+    /// <summary>A node stores the snapshots of a deploy as patches, which no earlier release reads.</summary>
+    public const int SnapshotPatches = 9;
+
+    /// <summary>The members of a group tell each other a mark for each slot, by which they find the command at which they differ.</summary>
+    public const int Trails = 9;
+
     /// <summary>A leader passes long read-only procedures on to a follower. Only those two nodes and the client need it.</summary>
     public const int PassedReports = 9;
 

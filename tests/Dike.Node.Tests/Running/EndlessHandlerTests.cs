@@ -13,12 +13,24 @@ public sealed partial class Spinner
 
     [Query]
     public long Look(string brake) => Brakes.Spin(brake) * _turns;
+
+    [Query]
+    public long Dawdle() => Brakes.Dawdle() * _turns;
+
+    [Procedure(ReadOnly = true)]
+    private static long DawdleLong(ProcedureContext call) => Enumerable.Range(0, 50_000).Sum(_ => call.Spinner("s").Dawdle());
 }
 
 /// <summary>Keeps a handler busy for as long as its test needs.</summary>
 public static class Brakes
 {
     public static System.Collections.Concurrent.ConcurrentDictionary<string, bool> Open { get; } = new();
+
+    public static long Dawdle()
+    {
+        Thread.Sleep(10);
+        return 1;
+    }
 
     public static long Spin(string brake)
     {
@@ -73,5 +85,20 @@ public sealed class EndlessHandlerTests
         }
 
         Assert.Equal(2, await spinner.TurnAsync(""));
+    }
+
+    /// <summary>The procedure would take minutes, and keep the command from its answer.</summary>
+    [SlowFact]
+    public async Task ReadOnlyProcedure_IsAbandoned_WhenItsCallerHasGivenUp()
+    {
+        await using TestCluster cluster = await TestCluster.StartAsync(1, static (_, options) => options.StateMachines.AddRing<Spinner>());
+        await using DikeClient client = await cluster.ConnectAsync();
+        ISpinner spinner = client.Spinner("s", new() { Timeout = TestCluster.Bound });
+        await spinner.TurnAsync("");
+
+        await Assert.ThrowsAnyAsync<DikeException>(() => client.Spinner("s", new() { Timeout = TimeSpan.FromMilliseconds(300) }).DawdleLongAsync());
+
+        Assert.Equal(2, await spinner.TurnAsync(""));
+        Assert.False(cluster.Nodes[0]!.Completion.IsCompleted);
     }
 }

@@ -54,6 +54,7 @@ public sealed class GroupMessageCodecTests
         new("SkipAsked", new SkipAsked(new Slot(0x1122), 3)),
         new("SkipAnswered", new SkipAnswered(new SkipAsked(new Slot(0x1122), 3), HasApplied: true)),
         new("SlotReport", new SlotReport(new Slot(0x1122), HasApplied: true)),
+        new("TrailReport", new TrailReport(new Slot(0x1122), [0x0102, 0x0304], [(5, 0x06070809)])),
         new("SnapshotGone", new SnapshotBlocks(new Slot(0x1122), new UInt128(1, 2), 3, [])),
     ]);
 

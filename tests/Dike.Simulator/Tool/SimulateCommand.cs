@@ -111,6 +111,7 @@ internal sealed class SimulateCommand
             SimulateWorkloadCommand.Transactions(terminal),
             SimulateWorkloadCommand.Procedures(terminal),
             SimulateWorkloadCommand.Time(terminal),
+            SimulateWorkloadCommand.Crashes(terminal),
             SimulateWorkloadCommand.Growth(terminal),
         };
         OptionNumbers.Require(_from, long.MinValue, long.MaxValue);

@@ -55,6 +55,9 @@ internal sealed class SimulateWorkloadCommand(Terminal terminal, string name, Fu
     public static Command Time(Terminal terminal) => new SimulateWorkloadCommand(terminal, "time", seed => new TimeWorkload(seed))
         .Create("Lets commands, messages and timers race with the expiry of keys, on whole nodes under virtual time and faults.");
 
+    public static Command Crashes(Terminal terminal) => new SimulateWorkloadCommand(terminal, "crashes", seed => new CrashWorkload(seed))
+        .Create("Sends commands that crash all or some of their replicas, on whole nodes under virtual time, with a supervisor that restarts them.");
+
     public static Command Growth(Terminal terminal) => new SimulateWorkloadCommand(terminal, "growth", GrowthWorkload.Draw)
         .Create("Splits a ring from 1 partition to 4 and 8 under every kind of call, on whole nodes under virtual time and faults.");
 

@@ -170,6 +170,8 @@ public sealed class FormatTests
         var footer = new SnapshotFooter(new GroupId(7), snapshot, 4096, [0xA1, 0xA2, 0xA3]);
         AssertGolden("snapshot-footer", footer.ToBytes());
         AssertGolden("snapshot-pack", new SnapshotPack("", [footer, footer with { Group = new GroupId(8) }]).TableToBytes());
+        PatchPiece[] pieces = [new(0, 0, IsOwn: true), new(100, 0x1234, IsOwn: false)];
+        AssertGolden("snapshot-patch", new PatchTable(footer, new Slot(60), pieces, OwnBytes: 4096).ToBytes());
     }
 
     [Fact]

@@ -216,9 +216,16 @@ public sealed class WatchTests
         IDial dial = run.Client.Dial("a");
         Viewer<int>[] viewers = [.. Enumerable.Range(0, 12).Select(_ => new Viewer<int>(dial.WatchZerosAsync().Select(zeros => zeros.Length)))];
         await run.WaitAsync(0.1);
-        await dial.AddAsync(1 << 20);
-        await run.Cluster.UntilAsync("the first answers", () => viewers[0].Seen.Count == 2);
-        Assert.Equal(8, viewers.Count(viewer => viewer.Seen.Count == 2));
+        Task adding = dial.AddAsync(1 << 20);
+
+        // The rest may follow within the same millisecond.
+        while (Parked(run) == 12)
+        {
+            await run.Cluster.Loop.DelayAsync(TimeSpan.FromMicroseconds(1));
+        }
+
+        Assert.Equal(8, 12 - Parked(run));
+        await adding;
         await run.WaitAsync(0.5);
 
         Assert.All(viewers, viewer => Assert.Equal([0, 1 << 20], viewer.Seen));

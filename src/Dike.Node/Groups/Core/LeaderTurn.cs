@@ -2,10 +2,11 @@ namespace Dike.Node.Groups;
 
 /// <summary>Ends a log's turn: proposes the gathered commands and runs the leader's jobs, unless a deploy or a stop holds the log.</summary>
 /// <param name="rings">The log's own group first.</param>
+/// <param name="awake">Those that take part.</param>
 /// <param name="progress">Applies what is decided.</param>
 /// <param name="leadership">Who leads.</param>
 /// <param name="resting">Knows of a stop.</param>
-internal sealed class LeaderTurn(List<RingCore> rings, Progress progress, Leadership leadership, RestingSnapshot resting)
+internal sealed class LeaderTurn(List<RingCore> rings, AwakeRings awake, Progress progress, Leadership leadership, RestingSnapshot resting)
 {
     private int _first;
 
@@ -17,7 +18,7 @@ internal sealed class LeaderTurn(List<RingCore> rings, Progress progress, Leader
 
     public void End(Moment now, GroupOutputs outputs, bool runsTimers)
     {
-        foreach (RingCore ring in new AwakeRings(rings))
+        foreach (RingCore ring in awake)
         {
             GroupOutputs own = ring.Of(outputs);
             foreach (LeaderJob job in ring.Proposer.Jobs)
@@ -40,16 +41,10 @@ internal sealed class LeaderTurn(List<RingCore> rings, Progress progress, Leader
         bool hasAllowance = Own.Allowance > 0;
         _first = progress.Deploy.Pace is { SlowsWriters: true } ? (_first + (hasAllowance ? 1 : 0)) % rings.Count : 0;
         runsTimers &= hasAllowance;
-        for (int index = 0; index < rings.Count; index++)
-        {
-            if (rings[(_first + index) % rings.Count] is { IsResting: false } ring)
-            {
-                Propose(ring, now, outputs, runsTimers);
-            }
-        }
-
+        Propose(rings[_first].Lane, int.MaxValue, now, outputs, runsTimers);
+        Propose(0, rings[_first].Lane, now, outputs, runsTimers);
         progress.Absorb(now, outputs);
-        foreach (RingCore ring in new AwakeRings(rings))
+        foreach (RingCore ring in awake)
         {
             if (runsTimers && !ring.AppliedRing.IsAway && (ring == rings[0] || ring.Proposer.Allowance > 0))
             {
@@ -60,6 +55,17 @@ internal sealed class LeaderTurn(List<RingCore> rings, Progress progress, Leader
         if (progress.Deploy.IsBusy && !outputs.AppliesLater && !outputs.NeedsShard)
         {
             Switch(now, outputs);
+        }
+    }
+
+    private void Propose(int firstLane, int endLane, Moment now, GroupOutputs outputs, bool runsTimers)
+    {
+        foreach (RingCore ring in awake)
+        {
+            if (ring.Lane >= firstLane && ring.Lane < endLane)
+            {
+                Propose(ring, now, outputs, runsTimers);
+            }
         }
     }
 

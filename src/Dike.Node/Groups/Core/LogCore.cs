@@ -23,7 +23,6 @@ internal sealed class LogCore
     private readonly GroupOptions _options;
     private readonly InFlightBudget _budget;
     private readonly LeaderTurn _turn;
-    private int _lanes;
     private bool _isInside;
     private bool _resignsWhenDrained;
 
@@ -88,14 +87,16 @@ internal sealed class LogCore
         var skips = new SkipPoll(replica, Loop, proposer, options);
         Progress = new Progress(replica, Loop, Members, Leadership, Snapshots, _rings)
         {
+            Awake = Awake,
             Deploy = Deploy,
             Move = Move,
             Skips = skips,
             Unfinished = new UnfinishedVote(replica, Loop, skips, options),
         };
         Orders = new GroupOrders(replica, Members, Loop, Leadership, Progress, Snapshots);
-        _turn = new LeaderTurn(_rings, Progress, Leadership, Resting);
+        _turn = new LeaderTurn(_rings, Awake, Progress, Leadership, Resting);
         Snapshots.Format = state?.Format ?? default;
+        Snapshots.IsHandingOver = () => Resting.IsStopping || Deploy.IsBusy;
     }
 
     public Replica Replica { get; }
@@ -131,6 +132,8 @@ internal sealed class LogCore
     /// <summary>That of its own group first.</summary>
     public List<RingCore> Rings => _rings;
 
+    public AwakeRings Awake { get; } = new();
+
     public RingCore Own => _rings[0];
 
     /// <summary>The monotonic time of the last input that came with one.</summary>
@@ -149,7 +152,7 @@ internal sealed class LogCore
 
     /// <summary>Whether it only keeps up with a leader: no caller and no snapshot waits for it to apply.</summary>
     public bool IsPassiveFollower => !Leadership.IsLeader && !Snapshots.IsBusy && Leadership.HasCaughtUp(Loop.AppliedRing.Applied) && !Deploy.IsBusy
-        && _rings.TrueForAll(static ring => ring.WaitingCalls == 0 && !ring.Indexes.IsBusy && !ring.Split.Copy.IsBusy);
+        && !Awake.Any(static ring => ring.WaitingCalls > 0 || ring.Indexes.IsBusy || ring.Split.Copy.IsBusy);
 
     /// <summary>Whether the node stops, and this leader waits for attempts, or another leader may have some that need this replica's vote.</summary>
     public bool HasWorkAtStop => Own.Drain.IsStopping
@@ -194,7 +197,7 @@ internal sealed class LogCore
     {
         AppliedRing applier = Loop.AppliedRing.Rings.Expect(ring);
         Invariant.Require(!_rings.Exists(known => known.AppliedRing == applier), $"{ring} is hosted already");
-        _rings.Add(new RingCore(this, MakeProposer(applier, Own.Proposer.Self, options, Own.Proposer), options, ++_lanes));
+        _rings.Add(new RingCore(this, MakeProposer(applier, Own.Proposer.Self, options, Own.Proposer), options, Awake.NextLane));
         return _rings[^1];
     }
 
@@ -403,16 +406,10 @@ internal sealed class LogCore
         }
 
         // A procedure may wait for the commit of a transaction in any ring.
-        bool hasProcedures = _rings.Exists(static ring => !ring.IsResting && !ring.AppliedRing.Commands.Waits.IsEmpty);
-        foreach (RingCore ring in _rings)
+        bool hasProcedures = Awake.Any(static ring => !ring.AppliedRing.Commands.Waits.IsEmpty);
+        _owesTick |= Awake.Resting > 0;
+        foreach (RingCore ring in Awake)
         {
-            if (ring.IsResting)
-            {
-                _owesTick = true;
-                ring.AttemptsBefore = 0;
-                continue;
-            }
-
             if (hasProcedures || ring.Reader.Waiting + ring.AppliedRing.Transactions.Waiters.Count > 0 || !ring.Reader.Watches.IsEmpty)
             {
                 ring.Commands.EndLinger();
@@ -422,7 +419,7 @@ internal sealed class LogCore
         }
 
         _turn.End(now, outputs, runsTimers);
-        foreach (RingCore ring in new AwakeRings(_rings))
+        foreach (RingCore ring in Awake)
         {
             ring.Drain.Filter(ring.AttemptsBefore, Deploy, ring.Of(outputs));
         }
@@ -433,7 +430,7 @@ internal sealed class LogCore
         }
 
         OutputGate?.Save(outputs);
-        foreach (RingCore ring in new AwakeRings(_rings))
+        foreach (RingCore ring in Awake)
         {
             ring.Split.Copy.EndTurn(ring.Split.IsPauseNear, outputs);
         }
@@ -501,7 +498,7 @@ internal sealed class LogCore
 
     private void ServeRings(Moment now, GroupOutputs outputs)
     {
-        foreach (RingCore ring in new AwakeRings(_rings))
+        foreach (RingCore ring in Awake)
         {
             ring.Indexes.EndTurn(outputs);
             ring.Reader.ServeWatches(now, ring.Of(outputs));
@@ -516,7 +513,7 @@ internal sealed class LogCore
         if (!outputs.AppliesLater && !outputs.NeedsShard)
         {
             long lag = Math.Max(Replica.FollowerLag, Deploy.IsWaiting ? 0 : Replica.Decided.Value - Loop.AppliedRing.Applied.Value);
-            foreach (RingCore ring in new AwakeRings(_rings))
+            foreach (RingCore ring in Awake)
             {
                 ring.AppliedRing.Telemetry?.Publish(Leadership.IsLeader, Leadership.HasQuorum, lag);
                 ring.RestIfQuiet();

@@ -16,6 +16,8 @@ internal sealed class Progress(
     private readonly List<AppliedCommand> _applied = [];
     private bool _isFit = true;
 
+    public required AwakeRings Awake { get; init; }
+
     public required GroupDeploy Deploy { get; init; }
 
     public required StoreMove Move { get; init; }
@@ -80,7 +82,7 @@ internal sealed class Progress(
     public void AbsorbReads(Moment now, GroupOutputs outputs)
     {
         Effects effects = outputs.Paxos;
-        foreach (RingCore ring in rings)
+        foreach (RingCore ring in Awake)
         {
             if (ring.Reader.Waiting + effects.ReadsReady.Count + effects.ReadsRefused.Count > 0)
             {
@@ -101,7 +103,7 @@ internal sealed class Progress(
             return;
         }
 
-        foreach (RingCore ring in rings)
+        foreach (RingCore ring in Awake)
         {
             ActiveVersion version = ring.AppliedRing.Version;
             if (!outputs.AppliesLater && version.OwesSnapshot(replica.Snapshot?.Slot ?? Slot.None) && snapshots.Obstacle(isForced: false) is null)
@@ -130,6 +132,9 @@ internal sealed class Progress(
                 break;
             case HashReport report:
                 loop.Reported(from, report, outputs);
+                break;
+            case TrailReport trail:
+                loop.Trace.Receive(from, trail);
                 break;
             case DeployReport deploy:
                 Deploy.Peers.Receive(from, deploy);
@@ -213,10 +218,10 @@ internal sealed class Progress(
         Refer(includesQueries: false, outputs);
     }
 
-    /// <summary>Null while this node's map lacks the ring. Nobody waits for it here then.</summary>
+    /// <summary>Null while the ring rests, or this node's map lacks it. Nobody waits for it here then.</summary>
     private Responder? ResponderOf(int group)
     {
-        foreach (RingCore ring in rings)
+        foreach (RingCore ring in Awake)
         {
             if ((ring.AppliedRing.Ring?.Group ?? 0) == group)
             {

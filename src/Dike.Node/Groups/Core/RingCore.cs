@@ -15,7 +15,6 @@ internal sealed class RingCore
     private readonly CallAdmission _admission;
     private readonly HostHold _hold;
     private readonly TicketLapseJob _tickets;
-    private Slot? _restsAfter;
 
     /// <param name="log">Its log, which may still be under construction.</param>
     /// <param name="proposer">Proposes for its applier.</param>
@@ -25,6 +24,7 @@ internal sealed class RingCore
     {
         (Replica replica, Leadership leadership, AppliedRing applier) = (log.Replica, log.Leadership, proposer.AppliedRing);
         Log = log;
+        Lane = lane;
         AppliedRing = applier;
         Proposer = proposer;
         Options = options;
@@ -46,6 +46,8 @@ internal sealed class RingCore
         _admission = MakeAdmission();
         proposer.FindPace = () => log.Deploy.Pace ?? Split.Pace;
         proposer.Jobs = applier.Type is SharedLogType ? [new HostingJob(replica, applier, proposer, options)] : ListJobs();
+        log.Awake.Add(this);
+        applier.Reached = Wake;
         applier.OwnSettings = () => options.SettingsOf(applier.Contract.Name);
         if (applier.Type is not SharedLogType)
         {
@@ -57,6 +59,8 @@ internal sealed class RingCore
     }
 
     public LogCore Log { get; }
+
+    public int Lane { get; }
 
     public AppliedRing AppliedRing { get; }
 
@@ -110,10 +114,11 @@ internal sealed class RingCore
     /// <summary>Whether a tick would change nothing of it.</summary>
     public bool IsQuiet => WaitingCalls == 0 && !Array.Exists(Proposer.Jobs, static job => job.IsBusy) && !Indexes.IsBusy && !Abandoned.IsBusy;
 
-    /// <summary>
-    /// Whether the turns of a shared log pass it by, because it was quiet and has had no input or entry since. The next tick makes up for them.
-    /// </summary>
-    public bool IsResting => _restsAfter == AppliedRing.States.Applying;
+    /// <summary>Whether it has rested ever since the shard set this, so that nothing of its own has changed.</summary>
+    public bool IsUnchanged { get; set; }
+
+    /// <summary>Whether the turns of its log pass it by; see <see cref="AwakeRings"/>.</summary>
+    public bool IsResting { get; private set; }
 
     public bool HasPendingWork => (AppliedRing.Outbox.Effects.Count > 0 && !AppliedRing.Outbox.Head.IsPaused)
         || Feed.Policy.Consumers.Any(consumer => ConsumerRun.HasWork(consumer, AppliedRing));
@@ -146,15 +151,27 @@ internal sealed class RingCore
     public GroupOutputs Of(GroupOutputs outputs) => AppliedRing.Ring is { } ring ? outputs.Of(ring.Group) : outputs;
 
     /// <summary>Lets it take part in the next turn of a shared log. Call it with each input.</summary>
-    public void Wake() => _restsAfter = null;
+    public void Wake()
+    {
+        (IsResting, IsUnchanged) = (false, false);
+        Log.Awake.Set(this, isAwake: true);
+    }
 
     /// <summary>Ends a turn in which it has taken part.</summary>
-    public void RestIfQuiet() => _restsAfter = AppliedRing.Ring is not null && Reader.Watches.IsEmpty && IsQuiet ? AppliedRing.States.Applying : null;
+    public void RestIfQuiet()
+    {
+        if (AppliedRing.Ring is not null && Reader.Watches.IsEmpty && IsQuiet)
+        {
+            (IsResting, AttemptsBefore) = (true, 0);
+            Log.Awake.Set(this, isAwake: false);
+        }
+    }
 
     /// <summary>Answers a call, lets it wait, or gathers it for the end of the turn.</summary>
     public void Submit(CallTicket ticket, Call call, Moment now, GroupOutputs outputs, INodeAdmission? node = null)
     {
         Log.Enter(now);
+        Wake();
         Log.Submitting = ticket;
         var incoming = new IncomingCall
         {
@@ -263,6 +280,7 @@ internal sealed class RingCore
         Log.Enter();
         Invariant.Require(this != Log.Own, "a log keeps its own group");
         Log.Rings.Remove(this);
+        Log.Awake.Remove(this);
         IsDismissed = true;
         Split.Copy.End();
         Redirects.ReferAll(answered: [], submitting: null, outputs, told: []);

@@ -10,7 +10,8 @@ namespace Dike.Node.Groups.Snapshots;
 /// </summary>
 /// <param name="blockBytes">The length of its blocks.</param>
 /// <param name="known">What it will be, or null if nobody knows yet.</param>
-internal sealed class DraftHandle(int blockBytes, SnapshotInfo? known = null)
+/// <param name="isPatch">Whether the store may write only what differs from the last snapshot.</param>
+internal sealed class DraftHandle(int blockBytes, SnapshotInfo? known = null, bool isPatch = false)
 {
     private ISnapshotDraft? _draft;
     private DiskFullException? _failure;
@@ -30,7 +31,7 @@ internal sealed class DraftHandle(int blockBytes, SnapshotInfo? known = null)
         {
             if (!_isOver && blocks.Count > 0)
             {
-                _draft ??= store.Begin(group, blockBytes, known);
+                _draft ??= isPatch ? store.BeginPatch(group, blockBytes, known) : store.Begin(group, blockBytes, known);
                 foreach (DraftBlock block in blocks)
                 {
                     _draft.Write(block.Index, block.Bytes.Span);

@@ -97,7 +97,7 @@ internal sealed record SaveSnapshot(DraftHandle Draft, SnapshotInfo Info, IReadO
         {
             Draft.Complete(Info);
         }
-        catch (DiskFullException exception)
+        catch (IOException exception) when (exception is DiskFullException or LogDamagedException)
         {
             state?.Tables.Release();
             return new SavedSnapshot(Info, null, exception);

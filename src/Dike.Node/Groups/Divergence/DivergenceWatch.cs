@@ -41,6 +41,13 @@ internal sealed class DivergenceWatch(ReplicaId self, ImmutableArray<ReplicaId> 
     private bool _isOpenOfState;
     private int _openTicks;
 
+    /// <inheritdoc cref="DivergenceTrace.Explain"/>
+    public Func<ReplicaId, string> Explain { get; set; } = static _ => "";
+
+    public bool HasOthers => members.Length > 1;
+
+    public IEnumerable<ReplicaId> Others => members.Where(IsOther);
+
     /// <summary>The last slot at which members differ and nobody knows which of them are right, or <see cref="Slot.None"/>.</summary>
     public Slot Open => _open;
 
@@ -300,7 +307,8 @@ internal sealed class DivergenceWatch(ReplicaId self, ImmutableArray<ReplicaId> 
             .LastOrDefault();
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"First differing range: slots {lastEqual + 1} to {own.Slot}; here chain {own.Chain:x32}{State(own)}, at replica {other.Member} chain {other.Report.Chain:x32}{State(other.Report)}.");
+            $"First differing range: slots {lastEqual + 1} to {own.Slot}; here chain {own.Chain:x32}{State(own)}, at replica {other.Member} chain {other.Report.Chain:x32}{State(other.Report)}.")
+            + Explain(other.Member);
     }
 
     private static string State(Checkpoint checkpoint) =>

@@ -29,6 +29,8 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
 
     public RevisionGate Gate { get; } = new(appliedLog);
 
+    public DivergenceTrace Trace { get; } = new(appliedLog, watch);
+
     public SkipHold Hold { get; } = new(replica, appliedLog.Own);
 
     /// <summary>Whether nothing is applied after the current batch, because the node stops.</summary>
@@ -77,6 +79,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
     /// <exception cref="GroupHaltedException">It was found to differ from the others before.</exception>
     public void Start()
     {
+        watch.Explain = Trace.Explain;
         StopIf(watch.StaysStopped, appliedLog.Applied + 1);
         Hold.FollowLog();
     }
@@ -101,12 +104,14 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
 
             // Whether this replica has executed the slot or never will: until the skip the replicas rightly differ.
             watch.Ignore(skipped, batch.First);
+            Trace.Forget();
         }
 
         if (Gate.Take(batch) is { Kind: not RevisionChangeKind.Extend } change && change.Base + 1 < batch.First)
         {
             // A replica of the old build may have run what is void or replayed now.
             watch.Ignore(change.Base + 1, new Slot(batch.First.Value - 1));
+            Trace.Forget();
         }
 
         LastWork = SetPiece.IsWork(batch) ? batch.Last : LastWork;
@@ -192,6 +197,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
         _taken = state.Slot > _taken ? state.Slot : _taken;
         guard.Restored(outputs);
         watch.Restored();
+        Trace.Forget();
         QuarantineReason = null;
     }
 
@@ -266,7 +272,14 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
     }
 
     /// <summary>A halt drops its turn's messages. Without this report, the majority would not know of the difference and keep no evidence.</summary>
-    public void Halted(GroupOutputs outputs) => outputs.GroupSends.AddRange(watch.ReportsOf(_refutedAt));
+    public void Halted(GroupOutputs outputs)
+    {
+        if (_refutedAt != Slot.None)
+        {
+            Trace.Repeat(outputs);
+            outputs.GroupSends.AddRange(watch.ReportsOf(_refutedAt));
+        }
+    }
 
     private bool Admits(EntryBatch batch, GroupOutputs outputs)
     {
@@ -322,7 +335,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
         Invariant.Require(_waiting.Peek() == batch && appliedLog.Applied <= batch.Last, $"applied {appliedLog.Applied}, end of {batch}");
         if (appliedLog.Applied == batch.Last)
         {
-            _waiting.Dequeue();
+            Trace.NoteApplied(_waiting.Dequeue());
             if (appliedLog.Schedule.Passed(batch, appliedLog.Own.Tables.ScheduledRecords))
             {
                 Snapshots?.Take(outputs);
@@ -338,6 +351,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
         {
             if (watch.Compares(checkpoint.Slot))
             {
+                Trace.Tell(checkpoint.Slot, outputs);
                 outputs.Checkpoints.Add(checkpoint);
                 StopIf(watch.Passed(checkpoint, outputs.Differences), checkpoint.Slot);
                 KeepEvidence(checkpoint.Slot, outputs);

@@ -34,4 +34,5 @@ internal enum GroupMessageKind : byte
     SkipAsked = 76,
     SkipAnswered = 77,
     SlotReport = 78,
+    TrailReport = 79,
 }

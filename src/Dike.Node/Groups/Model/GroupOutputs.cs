@@ -15,6 +15,7 @@ internal sealed class GroupOutputs : ApplyOutputs
 {
     private readonly GroupOutputs _log;
     private Dictionary<int, GroupOutputs>? _rings;
+    private List<GroupOutputs>? _used;
     private bool _appliesLater;
     private bool _defersUserCode;
     private bool _needsShard;
@@ -58,6 +59,9 @@ internal sealed class GroupOutputs : ApplyOutputs
 
     /// <summary>Whether a step cannot end without that work. Nothing may happen to the group before <see cref="LogCore.Resume"/>.</summary>
     public bool IsSuspended { get => _log._isSuspended; set => _log._isSuspended = value; }
+
+    /// <summary>Whether these are a hosted ring's, and were handed out since the last <see cref="Clear"/>. Otherwise they are empty.</summary>
+    public bool IsUsed { get; private set; }
 
     /// <summary>Records, messages.</summary>
     public Effects Paxos { get; }
@@ -121,20 +125,21 @@ internal sealed class GroupOutputs : ApplyOutputs
     public override GroupOutputs Of(int group)
     {
         _log._rings ??= [];
-        return CollectionsMarshal.GetValueRefOrAddDefault(_log._rings, group, out _) ??= new GroupOutputs(_log);
+        GroupOutputs ring = CollectionsMarshal.GetValueRefOrAddDefault(_log._rings, group, out _) ??= new GroupOutputs(_log);
+        if (!ring.IsUsed)
+        {
+            ring.IsUsed = true;
+            (_log._used ??= []).Add(ring);
+        }
+
+        return ring;
     }
 
     public void Clear()
     {
         ClearWork();
-        if (_rings is not null)
-        {
-            foreach (GroupOutputs ring in _rings.Values)
-            {
-                ring.ClearWork();
-            }
-        }
-
+        _used?.ForEach(static ring => ring.ClearWork());
+        _used?.Clear();
         Quarantined = null;
         Unfinished = null;
         Switch = null;
@@ -164,5 +169,6 @@ internal sealed class GroupOutputs : ApplyOutputs
         StuckTransactions.Clear();
         Replies.Clear();
         DroppedCalls = 0;
+        IsUsed = false;
     }
 }

@@ -53,6 +53,9 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
     /// <summary>If the snapshot that the log starts behind has a <see cref="SnapshotHead"/>, its format. Otherwise a lower number.</summary>
     public byte Format { get; set; }
 
+    /// <summary>Whether the node stops or a deploy is under way.</summary>
+    public Func<bool> IsHandingOver { get; set; } = static () => false;
+
     /// <summary>About what a whole copy of the last snapshot takes.</summary>
     public long StateBytes => (replica.Snapshot?.Bytes ?? 0) + _applier.Tables.DiskBytes;
 
@@ -80,6 +83,10 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
 
     /// <summary>Whether a snapshot is being fetched or loaded.</summary>
     public bool IsFetching => _fetch is { IsAbandoned: false } or { IsComplete: true } || _saving?.Machine is not null;
+
+    /// <summary>Whether a deploy or a stop asks for a snapshot of a shared log. The rings that it does not concern are not written again.</summary>
+    private bool WantsPatch => type is SharedLogType && _applier.Tables.Level >= FeatureLevels.SnapshotPatches
+        && (IsHandingOver() || !loop.Gate.IsOpen || loop.Gate.Latest.Since > replica.Snapshot?.Slot);
 
     /// <summary>The slot up to which another replica's snapshot brings nothing that the log does not.</summary>
     private Slot Reach => loop.Gate.IsOpen || loop.StalledReason is not null ? replica.Decided : _applier.Applied;
@@ -269,6 +276,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         (SnapshotInfo info, RestoredState? restored, Exception? failure) = saved;
         Invariant.Require(_saving?.Info.Slot == info.Slot, $"saved {info}, saving {_saving?.Info}");
         byte format = restored?.Format ?? (_saving!.Frozen is null ? default : ContentFormat.Head);
+        string origin = _saving!.Machine is null ? "written" : "fetched";
         _saving = null;
         if (_untold is { } own)
         {
@@ -280,7 +288,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         if (failure is InvalidFrameException or LogDamagedException)
         {
             // A donor's fault, a build that cannot read it, or a disk that does not give back what it was given; this replica stays as it was and fetches anew when a snapshot is offered again.
-            outputs.SnapshotNotices.Add($"The snapshot {info} that was fetched cannot be used: {failure.Message}.");
+            outputs.SnapshotNotices.Add($"The snapshot {info} that was {origin} cannot be used: {failure.Message}.");
             return false;
         }
 
@@ -437,7 +445,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
                 + "They may need the new snapshot. If this repeats, commands arrive faster than those replicas catch up.");
         }
 
-        _taker.Begin(mayWait);
+        _taker.Begin(mayWait, WantsPatch);
     }
 
     private void Want(SnapshotWanted wanted)
@@ -452,7 +460,8 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         // A newer one is not better while the older one still comes: a donor that takes snapshots faster than they are sent would starve this replica.
         if (_fetch is null || (_fetch.IsAbandoned && _fetch.Info != wanted.Snapshot))
         {
-            _fetch = new SnapshotFetch(wanted.Snapshot, options.SnapshotBlockBytes, options.SnapshotWindowBlocks, options.Paxos.ElectionTimeoutTicks)
+            _fetch = new SnapshotFetch(
+                wanted.Snapshot, options.SnapshotBlockBytes, options.SnapshotWindowBlocks, options.Paxos.ElectionTimeoutTicks, WantsPatch)
             {
                 // A move can wait. A member that lags leaves its group one failure from an outage.
                 BytesPerTick = replica.Members.Any(member => member.Node == replica.Self.Node) ? null : options.MoveBytesPerTick,

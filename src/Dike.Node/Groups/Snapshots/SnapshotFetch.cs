@@ -9,7 +9,7 @@ namespace Dike.Node.Groups.Snapshots;
 /// Fetches one snapshot from those who offer it: a bounded number of blocks under way, each verified before it goes to the store, none asked for that is there. What is verified
 /// outlives the donor that gave it; another that offers the same slot and hash goes on where it ended. The store may keep it over a restart, too. Pure; owned by <see cref="GroupSnapshots"/>.
 /// </summary>
-internal sealed class SnapshotFetch(SnapshotInfo info, int blockBytes, int window, int resendTicks)
+internal sealed class SnapshotFetch(SnapshotInfo info, int blockBytes, int window, int resendTicks, bool isPatch = false)
 {
     /// <summary>How many times the wait for a block a donor may be silent: a slow link needs several, one who is no replica any more never answers.</summary>
     private const int MostSilentWaits = 10;
@@ -18,7 +18,7 @@ internal sealed class SnapshotFetch(SnapshotInfo info, int blockBytes, int windo
     private readonly bool[] _isThere = new bool[checked((int)((info.Bytes + blockBytes - 1) / blockBytes))];
     private readonly SortedDictionary<int, (ReplicaId Donor, int Ticks)> _asked = [];
     private readonly List<ReplicaId> _donors = [];
-    private readonly DraftFeed _feed = new(new DraftHandle(blockBytes, info));
+    private readonly DraftFeed _feed = new(new DraftHandle(blockBytes, info, isPatch));
     private int _turn;
     private int _kept;
     private long _owedBytes;

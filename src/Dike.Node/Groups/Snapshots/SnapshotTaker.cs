@@ -36,13 +36,14 @@ internal sealed class SnapshotTaker(Replica replica, ApplyLoop loop, GroupId gro
 
     /// <summary>Captures the state as it is.</summary>
     /// <param name="mayWait">Whether the members write one after the other; otherwise this one writes at once.</param>
-    public void Begin(bool mayWait)
+    /// <param name="isPatch">Whether the store may write only what differs from the last snapshot.</param>
+    public void Begin(bool mayWait, bool isPatch)
     {
         Invariant.Require(!IsBusy, $"a snapshot of slot {_writer?.Slot} is being written");
         long bytesSinceDue = loop.AppliedLog.Schedule.BytesSince;
         _writer = new SnapshotWriter(loop.AppliedRing, group.Value, type.Contract.Name, bytesSinceDue, options.SnapshotBlockBytes);
         loop.AppliedLog.ReleaseLog();
-        _feed = new DraftFeed(new DraftHandle(options.SnapshotBlockBytes));
+        _feed = new DraftFeed(new DraftHandle(options.SnapshotBlockBytes, isPatch: isPatch));
         _turn = new SnapshotTurn(replica.Members, replica.Self.Id, replica.Leader);
         if (!mayWait || _turn.HasCome)
         {
@@ -116,6 +117,7 @@ internal sealed class SnapshotTaker(Replica replica, ApplyLoop loop, GroupId gro
         }
 
         SnapshotInfo info = writer.End();
+        loop.Trace.NoteStates(info.Slot, writer.RingHashes);
         var request = new SaveSnapshot(_feed.Draft, info, writer.TakeBlocks()) { Frozen = writer.Frozen };
         (_writer, _feed) = (null, null);
         return (request, writer.Checkpoint);

@@ -235,7 +235,7 @@ internal sealed class AppliedLog : LogProgress
     {
         // The level may have risen inside the batch.
         using CultureScope culture = ring.States.EnterCulture();
-        ring.States.Applying = at.Slot;
+        ring.Reach(at.Slot);
         BeforeEntry?.Invoke(at.Slot);
         if (ring.TryPassSealed(entry, at, applied))
         {
@@ -288,6 +288,7 @@ internal sealed class AppliedLog : LogProgress
         foreach (AppliedRing ring in Rings.Hosted)
         {
             SealRules.Spoil(ring.Tables);
+            ring.Reached?.Invoke();
         }
 
         return null;
@@ -309,7 +310,7 @@ internal sealed class AppliedLog : LogProgress
     {
         foreach (AppliedRing ring in Rings.All)
         {
-            ring.States.Applying = slot;
+            ring.Reach(slot);
             ring.Tables.RaiseLevel(level);
         }
     }
@@ -346,6 +347,7 @@ internal sealed class AppliedLog : LogProgress
     {
         Invariant.Require(slot == Applied + 1, $"applied {Applied}, passed {slot}");
         Applied = slot;
+        Trail.Pass(slot, Chain.Value);
         if (stateHash is not null || slot.Value % _checkpointEvery == 0)
         {
             Passed.Add(new Checkpoint(slot, Chain.Value, stateHash));

@@ -16,6 +16,8 @@ internal abstract class LogProgress(SnapshotSchedule schedule, LogConfiguration 
 
     public ResultChain Chain { get; protected set; } = new();
 
+    public SlotTrail Trail { get; } = new();
+
     /// <summary>The configuration in which the next slot is decided.</summary>
     public LogConfiguration Configuration { get; protected set; } = founding;
 

@@ -67,6 +67,9 @@ internal sealed class AppliedRing
 
     public ActiveVersion Version { get; private set; }
 
+    /// <summary>Told when an entry reaches it, or its tables are replaced.</summary>
+    public Action? Reached { get; set; }
+
     public ResultChain Chain => Log.Chain;
 
     /// <summary>From which log time a session that is new here may start.</summary>
@@ -213,6 +216,7 @@ internal sealed class AppliedRing
         Breaks = new LogBreaks(_description.Group.Value);
         _tables = tables;
         tables.Erased = tag => ProcedureErasures.ClearResults(this, tag);
+        Reached?.Invoke();
         Events.Telemetry = Telemetry;
         Expiry = KeyExpiry.Of(tables, _description, Log, Version);
         _runner = new CommandRunner(this, _notes);
@@ -236,10 +240,17 @@ internal sealed class AppliedRing
 
     public void Leave() => _runner.Points.Leave();
 
+    /// <summary>The entry of a slot is about to change it.</summary>
+    public void Reach(Slot slot)
+    {
+        States.Applying = slot;
+        Reached?.Invoke();
+    }
+
     /// <summary>Each slot of the batch counts, also one that has not reached this ring, so that a skip or a replay renumbers no later item.</summary>
     public void BeginSlot(Slot slot)
     {
-        States.Applying = slot;
+        Reach(slot);
         while (_tables.Seal is null && _numbered < slot)
         {
             _numbered += 1;

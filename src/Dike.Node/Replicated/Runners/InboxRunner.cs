@@ -21,6 +21,7 @@ internal static class InboxRunner
         }
 
         Begin(item, applier);
+        applier.Log.Trail.NoteHeld(context.At.Slot, item.Method, item.Key);
         StoredResult result = applier.Commands.Execute(item, entry.Holder, context);
         if (LocalCommits.KeepsItem(result))
         {

@@ -38,6 +38,7 @@ internal static class TimerRunner
             applier.Timers.Add(timer.Repeated(applier.LogTime) with { IdOrigin = timer.IdOrigin ?? Adopt(context) });
         }
 
+        applier.Log.Trail.NoteHeld(slot, timer.Method, timer.Key);
         StoredResult result = applier.Commands.Execute(timer, entry.Holder, context);
         if (result.AwaitsLevel)
         {

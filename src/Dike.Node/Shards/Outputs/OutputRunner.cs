@@ -36,8 +36,15 @@ internal sealed class OutputRunner(ShardSetup setup, DirectCalls? direct = null)
     {
         GroupOutputs outputs = host.Outputs;
         RunWork(host);
-        host.Hosted.ForEach(_runWork ??= RunWork);
-        host.Leaving.ForEach(_runWork);
+        foreach (GroupHost ring in host.Hosted)
+        {
+            if (ring.Outputs.IsUsed)
+            {
+                RunWork(ring);
+            }
+        }
+
+        host.Leaving.ForEach(_runWork ??= RunWork);
         host.Leaving.Clear();
         RunOfLog(host, outputs);
     }

@@ -87,10 +87,10 @@ internal sealed class GroupHost
     /// <summary>The group's own limits. They may be read while it is lent.</summary>
     public GroupOptions Options => _core.Options;
 
-    public GroupSummary Summary => Loan is { IsOut: true } ? _lent : new GroupSummary(_core);
+    public GroupSummary Summary => Loan is { IsOut: true } ? _lent with { Log = Log._lent.Log } : new GroupSummary(_core);
 
     /// <summary>The last applied slot when it was lent.</summary>
-    public Slot AppliedWhenLent => _lent.Applied;
+    public Slot AppliedWhenLent => Log._lent.Applied;
 
     /// <summary>As in <see cref="Summary"/>, which is too dear to make for every group in each tick.</summary>
     public long SessionBytes => Loan is { IsOut: true } ? _lent.SessionBytes : _core.AppliedRing.Sessions.Bytes;
@@ -149,7 +149,11 @@ internal sealed class GroupHost
         _lent = new GroupSummary(_core);
         foreach (GroupHost ring in Hosted)
         {
-            ring._lent = new GroupSummary(ring._core);
+            if (!ring._core.IsUnchanged)
+            {
+                ring._lent = new GroupSummary(ring._core);
+                ring._core.IsUnchanged = ring._core.IsResting;
+            }
         }
 
         Loan!.Lend(runsTimers);

@@ -9,27 +9,33 @@ namespace Dike.Node.Shards;
 /// <summary>A copy of what routes, status and housekeeping read of a group. They use it while an apply shard has the group.</summary>
 internal readonly struct GroupSummary(RingCore core)
 {
-    public ImmutableArray<Member> Members { get; } = core.Log.Members.Current;
+    private readonly string _machine = core.Machine;
+    private readonly long _indexOffset = core.AppliedRing.States.IndexOffset;
 
-    public ConfigurationId Configuration { get; } = core.Log.Members.Configuration;
+    /// <summary>What all rings of its log share. A resting ring keeps the rest of its summary.</summary>
+    public LogSummary Log { get; init; } = new(core);
 
-    public ReplicaId Id { get; } = core.Log.Members.Here.Id;
+    public ImmutableArray<Member> Members => Log.Members;
 
-    public ReplicaRole Role { get; } = core.Log.Members.Role;
+    public ConfigurationId Configuration => Log.Configuration;
 
-    public Ballot? LeadsIn { get; } = core.Log.LeadsIn;
+    public ReplicaId Id => Log.Id;
+
+    public ReplicaRole Role => Log.Role;
+
+    public Ballot? LeadsIn => Log.LeadsIn;
 
     public bool IsLeader => LeadsIn is not null;
 
-    public string? LeaderNode { get; } = core.Log.Leadership.LeaderNode;
+    public string? LeaderNode => Log.LeaderNode;
 
-    public bool IsTransferring { get; } = core.Log.Replica.IsTransferring;
+    public bool IsTransferring => Log.IsTransferring;
 
-    public bool HasWorkAtStop { get; } = core.Log.HasWorkAtStop;
+    public bool HasWorkAtStop => Log.HasWorkAtStop;
 
-    public bool HasCaughtUp { get; } = core.HasCaughtUp;
+    public bool HasCaughtUp => Log.HasCaughtUp;
 
-    public bool HasQuorum { get; } = core.Log.Leadership.HasQuorum;
+    public bool HasQuorum => Log.HasQuorum;
 
     /// <summary>Whether no command and no transaction is under way.</summary>
     public bool IsDrained { get; } = core.IsDrained;
@@ -53,29 +59,29 @@ internal readonly struct GroupSummary(RingCore core)
     public bool IsSpoiled { get; } = core.AppliedRing.Tables.Seal is { IsSpoiled: true } seal && seal.Split == core.Split.Id;
 
     /// <summary>The <see cref="CommandContext.Index"/> of the applied slot.</summary>
-    public long Index { get; } = core.AppliedRing.Applied.Value + core.AppliedRing.States.IndexOffset;
+    public long Index => Applied.Value + _indexOffset;
 
     /// <inheritdoc cref="LogRings.Groups"/>
-    public ImmutableArray<int> HostedGroups { get; } = core.AppliedRing.Rings.Groups;
+    public ImmutableArray<int> HostedGroups => Log.HostedGroups;
 
     /// <inheritdoc cref="LogRings.LastLeave"/>
-    public Slot LastLeave { get; } = core.AppliedRing.Rings.LastLeave;
+    public Slot LastLeave => Log.LastLeave;
 
-    public Slot Decided { get; } = core.Log.Replica.Decided;
+    public Slot Decided => Log.Decided;
 
-    public Slot Applied { get; } = core.AppliedRing.Applied;
+    public Slot Applied => Log.Applied;
 
-    public Slot Snapshot { get; } = core.Log.Replica.Snapshot?.Slot ?? Slot.None;
+    public Slot Snapshot => Log.Snapshot;
 
-    public bool IsTakingSnapshot { get; } = core.Log.Snapshots.IsUnderWay;
+    public bool IsTakingSnapshot => Log.IsTakingSnapshot;
 
-    public long SpareLogBytes { get; } = core.Log.Snapshots.SpareLogBytes;
+    public long SpareLogBytes => Log.SpareLogBytes;
 
-    public long SnapshotSpacingBytes { get; } = core.Log.SnapshotSpacingBytes;
+    public long SnapshotSpacingBytes => Log.SnapshotSpacingBytes;
 
-    public long LogBytesInMemory { get; } = core.Log.Stored.BytesInMemory;
+    public long LogBytesInMemory => Log.LogBytesInMemory;
 
-    public long ReleasedLogBytes { get; } = core.Log.Stored.ReleasedBytes;
+    public long ReleasedLogBytes => Log.ReleasedLogBytes;
 
     public long IdempotencyBytes { get; } = core.AppliedRing.Sessions.Idempotency.Bytes;
 
@@ -108,7 +114,7 @@ internal readonly struct GroupSummary(RingCore core)
     /// <inheritdoc cref="SplitPlace.SharedBytes"/>
     public long SharedBytes { get; } = SplitPlace.SharedBytes(core.AppliedRing.Tables, core.AppliedRing.Configuration.Id);
 
-    public long SnapshotBytes { get; } = core.Log.Replica.Snapshot?.Bytes ?? 0;
+    public long SnapshotBytes => Log.SnapshotBytes;
 
     public long RecordBytes { get; } = core.AppliedRing.Tables.DiskBytes;
 
@@ -123,18 +129,18 @@ internal readonly struct GroupSummary(RingCore core)
     public int OldestVersion { get; } = core.AppliedRing.Version.OldestBehind(core.Log.Replica.Snapshot?.Slot ?? Slot.None);
 
     /// <inheritdoc cref="GroupDeploy.Status"/>
-    public DeployStatus? Deploy { get; } = core.Log.Deploy.Status;
+    public DeployStatus? Deploy => Log.Deploy;
 
     /// <inheritdoc cref="RestingSnapshot.IsDone"/>
-    public bool HasRested { get; } = core.Log.Resting.IsDone;
+    public bool HasRested => Log.HasRested;
 
     /// <inheritdoc cref="GroupDeploy.Latest"/>
-    public Revision? Revision { get; } = core.Log.Deploy.Latest?.Find(core.Machine)?.Revision;
+    public Revision? Revision => Log.Revision?.Find(_machine)?.Revision;
 
     public Revision? BuildRevision { get; } = core.AppliedRing.Tables.Revision.Build.Own;
 
     /// <summary>Why it applies nothing, apart from a deploy; or null.</summary>
-    public string? Fault { get; } = core.Log.Loop.QuarantineReason ?? core.Log.Loop.StalledReason;
+    public string? Fault => Log.Fault;
 
     /// <summary>Why it applies nothing, or null. A standby has no problem, so that a rolling deploy continues.</summary>
     public string? Problem => Fault ?? (Deploy is { Stage: not DeployStage.Standby } ? Deploy.Text + "." : null);

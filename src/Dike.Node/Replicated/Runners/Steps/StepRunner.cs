@@ -326,6 +326,7 @@ internal sealed class StepRunner(AppliedRing applier)
     {
         Invariant.Require(!IsReading, $"the command {method.Name} runs outside the log");
         Expire(ring, key);
+        applier.Log.Trail.NoteStep(key, arguments.Span);
         int number = ++_commands;
         int changed = ring.Changed.Length;
         int keys = ring.AppliedRing.States.Count;
