@@ -10,7 +10,7 @@ namespace Dike.Testing.Tests.Rings;
 /// <summary>A ring does not pay for the others in its log.</summary>
 public sealed class UnchangedRingTests
 {
-    private const int Keys = 200;
+    private const int Keys = 300;
     private const int KeyBytes = 20_000;
 
     [Theory]
@@ -21,6 +21,7 @@ public sealed class UnchangedRingTests
         async run =>
         {
             await Task.WhenAll(Enumerable.Range(0, Keys).Select(key => run.Client.Folio($"k{key}").AddAsync(KeyBytes)));
+            await run.WaitAsync(1);
             await Task.WhenAll(run.Nodes.Select(node => node.SnapshotAsync()));
             HashSet<FileContent> before = [.. run.Nodes.SelectMany(SnapshotFilesOf)];
             await run.Client.Folio("k7").AddAsync(1);

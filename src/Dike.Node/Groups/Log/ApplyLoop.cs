@@ -336,7 +336,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
         if (appliedLog.Applied == batch.Last)
         {
             Trace.NoteApplied(_waiting.Dequeue());
-            if (appliedLog.Schedule.Passed(batch, appliedLog.Own.Tables.ScheduledRecords))
+            if (appliedLog.Schedule.Passed(batch, appliedLog.Schedule.NeedsRecords(batch) ? appliedLog.Own.Tables.ScheduledRecords : 0))
             {
                 Snapshots?.Take(outputs);
             }

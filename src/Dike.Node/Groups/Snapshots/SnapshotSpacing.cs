@@ -17,7 +17,8 @@ internal sealed class SnapshotSpacing(Replica replica, AppliedRing applier, Mach
     private const int FewSteps = 16;
 
     /// <summary>What the last snapshot has written again although it may not have changed: its file, and the large keys on disk.</summary>
-    public long RewrittenBytes => (replica.Snapshot?.Bytes ?? 0) + applier.Tables.All.Sum(static table => table.States.Dirty?.LargeBytes ?? 0);
+    public long RewrittenBytes =>
+        (replica.Snapshot?.Bytes ?? 0) + (type.Disk is null ? 0 : applier.Tables.All.Sum(static table => table.States.Dirty?.LargeBytes ?? 0));
 
     /// <summary>How large the log should get before the next snapshot. 0 for a small state.</summary>
     public long Bytes => RewrittenBytes > (long)FewSteps * type.LargeStateBytes ? RewrittenBytes / 2 : 0;

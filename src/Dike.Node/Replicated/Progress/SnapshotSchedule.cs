@@ -34,6 +34,9 @@ internal sealed class SnapshotSchedule(int everySlots, long everyBytes)
     /// <param name="bytesSince">What <see cref="BytesSince"/> was where the entry was proposed. If it is less here, a snapshot has come due in between, and that one will do.</param>
     public void Ask(long bytesSince) => _isAsked |= BytesSince >= bytesSince;
 
+    /// <summary>Whether the records decide if a snapshot is due behind a batch. To count them takes a look at each ring.</summary>
+    public bool NeedsRecords(EntryBatch batch) => batch.Last.Value / everySlots > (batch.First.Value - 1) / everySlots;
+
     /// <summary>A batch was applied to its end, and has left so many <see cref="RecordTable.ScheduledRecords"/>.</summary>
     /// <returns>Whether a snapshot is due behind it. Whether it can be taken does not matter for when the next one is.</returns>
     public bool Passed(EntryBatch batch, long records = 0)

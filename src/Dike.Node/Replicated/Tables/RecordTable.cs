@@ -76,7 +76,7 @@ internal sealed class RecordTable(MachineType type, GroupLayers? layers = null)
     public IDisposable? Tracker { get; set; }
 
     /// <summary>What the snapshot's own size leaves out. For a shared log, that of all its rings.</summary>
-    public long DiskBytes => (Disk?.Totals.Bytes ?? 0) + Rings.Sum(static ring => ring.DiskBytes);
+    public long DiskBytes => (Disk?.Totals.Bytes ?? 0) + (type.Disk is null ? 0 : Rings.Sum(static ring => ring.DiskBytes));
 
     /// <summary>Whether its snapshot is a head.</summary>
     public bool IsOnDisk => Disk is not null || Rings.Exists(static ring => ring.Disk is not null);

@@ -151,7 +151,7 @@ internal sealed class GroupHost
         {
             if (!ring._core.IsUnchanged)
             {
-                ring._lent = new GroupSummary(ring._core);
+                ring._lent = new GroupSummary(ring._core, _lent.Log);
                 ring._core.IsUnchanged = ring._core.IsResting;
             }
         }

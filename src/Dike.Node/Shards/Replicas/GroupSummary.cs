@@ -7,13 +7,18 @@ using Dike.Wire;
 namespace Dike.Node.Shards;
 
 /// <summary>A copy of what routes, status and housekeeping read of a group. They use it while an apply shard has the group.</summary>
-internal readonly struct GroupSummary(RingCore core)
+internal readonly struct GroupSummary(RingCore core, LogSummary log)
 {
     private readonly string _machine = core.Machine;
     private readonly long _indexOffset = core.AppliedRing.States.IndexOffset;
 
+    public GroupSummary(RingCore core)
+        : this(core, new LogSummary(core))
+    {
+    }
+
     /// <summary>What all rings of its log share. A resting ring keeps the rest of its summary.</summary>
-    public LogSummary Log { get; init; } = new(core);
+    public LogSummary Log { get; init; } = log;
 
     public ImmutableArray<Member> Members => Log.Members;
 
