@@ -30,7 +30,7 @@ internal sealed class PatchDraft(SnapshotFiles store, DraftFile file, SnapshotNa
             patchBytes += reader.Patch!.OwnBytes;
         }
 
-        return chosen.Snapshot.Bytes >= 2L * blockBytes && depth < MostDepth && patchBytes <= 2 * chosen.Snapshot.Bytes ? chosen : null;
+        return chosen.Snapshot.Bytes >= 2L * blockBytes && depth < MostDepth && patchBytes <= chosen.Snapshot.Bytes / 2 ? chosen : null;
     }
 
     public void Write(int index, ReadOnlySpan<byte> block)

@@ -307,8 +307,8 @@ internal sealed class DivergenceWatch(ReplicaId self, ImmutableArray<ReplicaId> 
             .LastOrDefault();
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"First differing range: slots {lastEqual + 1} to {own.Slot}; here chain {own.Chain:x32}{State(own)}, at replica {other.Member} chain {other.Report.Chain:x32}{State(other.Report)}.")
-            + Explain(other.Member);
+            $"First differing range: slots {lastEqual + 1} to {own.Slot}; here chain {own.Chain:x32}{State(own)}, "
+            + $"at replica {other.Member} chain {other.Report.Chain:x32}{State(other.Report)}.{Explain(other.Member)}");
     }
 
     private static string State(Checkpoint checkpoint) =>
