@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Dike.Paxos;
 
 namespace Dike.Storage.Files;
 
