@@ -76,6 +76,9 @@ internal sealed class DivergenceTrace(AppliedLog log, DivergenceWatch watch)
     /// <summary>Sentences on where this replica differs from a member, each after a space; or none.</summary>
     public string Explain(ReplicaId member) => _peers.TryGetValue(member, out Peer? peer) ? peer.Command + peer.Ring : "";
 
+    /// <summary>A member is down, and may come back repaired.</summary>
+    public void Forget(ReplicaId member) => _peers.Remove(member);
+
     /// <summary>The state was replaced, or a skip or a deploy lets the members rightly differ.</summary>
     public void Forget()
     {

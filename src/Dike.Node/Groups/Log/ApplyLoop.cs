@@ -248,6 +248,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
         if (!isUp)
         {
             watch.Gone(peer);
+            Trace.Forget(peer);
         }
         else if (hasCome && watch.IsOther(peer))
         {
