@@ -7,28 +7,32 @@ namespace Dike.Testing.Tests.Rings;
 /// <summary>A replica that differs names the cause, also after a snapshot has cut its log.</summary>
 public sealed class DivergenceTraceTests
 {
+    private const string Slot = @"something else is in slot \d+: ";
+
     [Theory]
-    [InlineData("result", false, @"something else is in slot \d+: Compass.Tell on key 'a'")]
-    [InlineData("result", true, @"something else is in slot \d+: Compass.Tell on key 'a'")]
-    [InlineData("timer", false, @"something else is in slot \d+: Compass.Tell on key 'a'")]
-    [InlineData("procedure", false, @"something else is in slot \d+: Compass.Steer on key 'a'")]
-    [InlineData("state", false, "The state of Compass differs, in ring 'Compass'. Its last calls: Compass.Keep on key 'a'")]
-    public Task HaltedReplica_NamesTheClassTheMethodAndTheKey(string way, bool isBusy, string expected) => Bank.RunAsync(
+    [InlineData("result", "snapshot", Slot + "Compass.Tell on key 'a'")]
+    [InlineData("result", "commands", Slot + "Compass.Tell on key 'a'")]
+    [InlineData("timer", "snapshot", Slot + "Compass.Tell on key 'a'")]
+    [InlineData("procedure", "snapshot", Slot + "Compass.Steer on key 'a'")]
+    [InlineData("procedure", "check", Slot + "Compass.Steer on key 'a'")]
+    [InlineData("state", "snapshot", "The state of Compass differs, in ring 'Compass'. Its last calls: Compass.Keep on key 'a'")]
+    [InlineData("state", "check", "The state of Compass differs, in ring 'Compass'. Its last calls: Compass.Keep on key 'a'")]
+    public Task HaltedReplica_NamesTheClassTheMethodAndTheKey(string way, string finder, string expected) => Bank.RunAsync(
         async bank =>
         {
-            ICompass compass = bank.Dike.Compass("a");
-            string needle = $"{way} {isBusy}";
+            await AddAsync(bank, 1_100);
+            await bank.PauseAsync(TimeSpan.FromSeconds(1));
+            await bank.Cluster.Nodes[0].StopAsync();
+            await bank.Cluster.StartAsync([bank.Cluster.Nodes[0]]);
             await bank.Dike.Compass("b").SetAsync(1);
-            await (way switch
-            {
-                "result" => compass.TellAsync(needle),
-                "timer" => compass.TellLaterAsync(needle),
-                "procedure" => compass.SteerAsync(needle),
-                _ => compass.KeepAsync(needle),
-            });
-            await Task.WhenAll(Enumerable.Range(0, isBusy ? 1_500 : 5).Select(_ => bank.Dike.Pouch("a").AddAsync(1)));
+            await bank.PauseAsync(TimeSpan.FromSeconds(1));
+
+            await DivergeAsync(bank.Dike.Compass("a"), way, needle: $"{way} {finder}");
+            await AddAsync(bank, finder == "commands" ? 1_500 : 5);
             await bank.PauseAsync(TimeSpan.FromMilliseconds(100));
-            await Task.WhenAny(Task.WhenAll(bank.Cluster.Nodes.Select(node => node.SnapshotAsync())), bank.PauseAsync(TimeSpan.FromSeconds(1)));
+            await Task.WhenAny(
+                finder == "check" ? bank.Dike.Admin.Cluster.CheckAsync() : Task.WhenAll(bank.Cluster.Nodes.Select(node => node.SnapshotAsync())),
+                bank.PauseAsync(TimeSpan.FromSeconds(1)));
             await bank.PauseAsync(TimeSpan.FromSeconds(1));
 
             Exception halt = Assert.Single(bank.Cluster.Nodes.SelectMany(node => node.Shard!.Groups.All), host => host.IsHalted).HaltedBy!;
@@ -36,8 +40,18 @@ public sealed class DivergenceTraceTests
         },
         configure: node =>
         {
-            node.StateMachines.AddRing<Compass>();
+            node.StateMachines.AddRing<Compass>(ring => ring.Partitions = 1);
             node.Rehearse = false;
         },
         mayHalt: true);
+
+    private static Task AddAsync(Bank bank, int times) => Task.WhenAll(Enumerable.Range(0, times).Select(_ => bank.Dike.Pouch("a").AddAsync(1)));
+
+    private static Task DivergeAsync(ICompass compass, string way, string needle) => way switch
+    {
+        "result" => compass.TellAsync(needle),
+        "timer" => compass.TellLaterAsync(needle),
+        "procedure" => compass.SteerAsync(needle),
+        _ => compass.KeepAsync(needle),
+    };
 }

@@ -19,7 +19,6 @@ internal sealed class DivergenceTrace(AppliedLog log, DivergenceWatch watch)
     private readonly Queue<EntryBatch> _batches = new();
     private readonly Dictionary<ReplicaId, Peer> _peers = [];
     private readonly int _mostBytes = log.Rings.IsShared ? 1 << 20 : 128 << 10;
-    private (Slot Slot, ImmutableArray<(int Group, uint Hash)> Rings) _states;
     private TrailReport? _last;
     private Slot _told;
     private long _bytes;
@@ -34,14 +33,12 @@ internal sealed class DivergenceTrace(AppliedLog log, DivergenceWatch watch)
         }
     }
 
-    /// <summary>A snapshot is written, whose checkpoint follows.</summary>
-    public void NoteStates(Slot slot, ImmutableArray<(int Group, uint Hash)> rings) => _states = (slot, rings);
-
     /// <summary>This replica has passed a checkpoint.</summary>
     public void Tell(Slot slot, GroupOutputs outputs)
     {
         bool isKnown = log.Own.Tables.Level >= FeatureLevels.Trails;
-        _last = isKnown ? new TrailReport(slot, [.. log.Trail.Marks.Between(_told, slot)], _states.Slot == slot ? _states.Rings : []) : null;
+        ImmutableArray<(int Group, uint Hash)> rings = log.Trail.States.Slot == slot ? log.Trail.States.Rings : [];
+        _last = isKnown ? new TrailReport(slot, [.. log.Trail.Marks.Between(_told, slot)], rings) : null;
         _told = slot > _told ? slot : _told;
         Repeat(outputs);
         Compare();
@@ -96,7 +93,7 @@ internal sealed class DivergenceTrace(AppliedLog log, DivergenceWatch watch)
             Slot through = peer.Marks.Last < _told ? peer.Marks.Last : _told;
             peer.Command ??= FindCommand(peer.Marks, through);
             peer.Marks.DropThrough(through);
-            if (peer.States?.Slot == _states.Slot)
+            if (peer.States?.Slot == log.Trail.States.Slot)
             {
                 peer.Ring = FindRing(peer.States);
                 peer.States = null;
@@ -127,8 +124,7 @@ internal sealed class DivergenceTrace(AppliedLog log, DivergenceWatch watch)
 
     private string? FindRing(TrailReport theirs)
     {
-        // In a shared log, the hash of its own group does not tell of a class.
-        IEnumerable<int> groups = _states.Rings.Except(theirs.Rings).Select(one => one.Group).Where(group => group != 0 || !log.Rings.IsShared);
+        IEnumerable<int> groups = log.Trail.States.Rings.Except(theirs.Rings).Select(one => one.Group);
         if (groups.Select(group => group == 0 ? log.Own : log.Rings.OfGroup(group)).OfType<AppliedRing>().FirstOrDefault() is not { } ring)
         {
             return null;

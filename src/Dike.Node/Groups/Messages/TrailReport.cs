@@ -7,7 +7,7 @@ namespace Dike.Node.Groups.Messages;
 /// <summary>Precedes a <see cref="HashReport"/>, with what can name the cause if that shows a difference.</summary>
 /// <param name="Slot">The slot of the checkpoint.</param>
 /// <param name="Marks">The sender's <see cref="SlotMarks"/> since its last report, which end at that slot.</param>
-/// <param name="Rings">The <see cref="SnapshotWriter.RingHashes"/>, if the checkpoint is of a snapshot.</param>
+/// <param name="Rings">Its <see cref="SlotTrail.States"/>, if the checkpoint has a hash of the state.</param>
 internal sealed record TrailReport(Slot Slot, ImmutableArray<ushort> Marks, ImmutableArray<(int Group, uint Hash)> Rings) : GroupMessage
 {
     public override GroupMessageKind Kind => GroupMessageKind.TrailReport;

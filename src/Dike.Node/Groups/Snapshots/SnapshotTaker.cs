@@ -117,7 +117,7 @@ internal sealed class SnapshotTaker(Replica replica, ApplyLoop loop, GroupId gro
         }
 
         SnapshotInfo info = writer.End();
-        loop.Trace.NoteStates(info.Slot, writer.RingHashes);
+        loop.AppliedLog.Trail.States = (info.Slot, writer.RingHashes);
         var request = new SaveSnapshot(_feed.Draft, info, writer.TakeBlocks()) { Frozen = writer.Frozen };
         (_writer, _feed) = (null, null);
         return (request, writer.Checkpoint);

@@ -72,7 +72,7 @@ internal sealed class Evictor(MachineType type, StateTable states, TransactionTa
             // Only an export tells the size of a new machine.
             ref KeptMachine kept = ref _live.At(key);
             bool isNew = !Unsafe.IsNullRef(ref kept) && kept.ExportedBytes == 0;
-            if (!Unsafe.IsNullRef(ref kept) && (IsSized(kept) || TryPack(key, verifies: false)) && !_live.Admits(key, kept, isNew))
+            if (!Unsafe.IsNullRef(ref kept) && (IsSized(kept) || TryPack(key, verifies: false) == true) && !_live.Admits(key, kept, isNew))
             {
                 TryEvict(key);
             }
@@ -106,7 +106,7 @@ internal sealed class Evictor(MachineType type, StateTable states, TransactionTa
     private bool TryEvict(string key)
     {
         ref KeptMachine kept = ref _live.At(key);
-        if (!locks.IsLocked(key) && (kept.IsRestorable ??= (_isExact && kept.IsPacked) || TryPack(key, verifies: !_isExact)))
+        if (!locks.IsLocked(key) && (kept.IsRestorable ??= _isExact && kept.IsPacked ? true : TryPack(key, verifies: !_isExact)) == true)
         {
             Invariant.Require(kept.IsPacked, $"key '{key}' would lose its last commands");
             _live.Remove(key);
@@ -116,7 +116,8 @@ internal sealed class Evictor(MachineType type, StateTable states, TransactionTa
         return false;
     }
 
-    private bool TryPack(string key, bool verifies)
+    /// <returns>Null if the process has failed, which says nothing about the next attempt.</returns>
+    private bool? TryPack(string key, bool verifies)
     {
         try
         {
@@ -125,7 +126,7 @@ internal sealed class Evictor(MachineType type, StateTable states, TransactionTa
         catch (Exception error) when (HandlerFailure.IsOfTheProcess(error) && error is not InvariantViolatedException)
         {
             // Nothing is lost, so the replica need not halt.
-            return false;
+            return null;
         }
     }
 

@@ -318,7 +318,9 @@ internal sealed class AppliedLog : LogProgress
     private UInt128 ApplyStateCheck(ulong id, Slot slot, ApplyOutputs outputs)
     {
         Chain.Advance(slot, LogEntryKind.StateCheck, (long)id);
-        UInt128 hash = Own.ComputeHash();
+        List<(int Group, uint Hash)> rings = [];
+        UInt128 hash = RecordKinds.Hash(Own.Tables, LogTime, (group, own) => rings.Add((group, (uint)own)));
+        Trail.States = (slot, Rings.IsShared ? [.. rings] : [(0, (uint)hash)]);
         var check = new StateCheckResult(id, slot.Value, hash.ToString("x32", CultureInfo.InvariantCulture));
         Checks.Add(check);
         if (!Own.Evidence.IsHeld)

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using Dike.Paxos;
@@ -14,6 +15,9 @@ internal sealed class SlotTrail
     private long _steps;
 
     public SlotMarks Marks { get; } = new();
+
+    /// <summary>The last short hashes of the states, by the groups of a shared log's rings, or by 0 for a ring with its own log.</summary>
+    public (Slot Slot, ImmutableArray<(int Group, uint Hash)> Rings) States { get; set; }
 
     public void NoteStep(string key, ReadOnlySpan<byte> arguments) =>
         _steps = (long)XxHash3.HashToUInt64(arguments, (long)XxHash3.HashToUInt64(MemoryMarshal.AsBytes(key.AsSpan()), _steps));

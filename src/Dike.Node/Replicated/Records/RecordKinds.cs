@@ -16,7 +16,10 @@ internal static class RecordKinds
     ];
 
     /// <summary>The hash of a state that is there as a whole, with the rings that it hosts.</summary>
-    public static UInt128 Hash(RecordTable tables, long logTime)
+    /// <param name="tables">The state.</param>
+    /// <param name="logTime">Its time.</param>
+    /// <param name="ofRing">Told the group and the hash of each of those rings.</param>
+    public static UInt128 Hash(RecordTable tables, long logTime, Action<int, UInt128>? ofRing = null)
     {
         StateHash hash = Save(tables, logTime, new ContentWriter(cutter: null), out IEnumerator<bool> steps);
         while (steps.MoveNext())
@@ -30,7 +33,9 @@ internal static class RecordKinds
 
         foreach (RecordTable ring in tables.Rings)
         {
-            hash.Add(StateHash.OfRing(ring.Ring!, Hash(ring, logTime)));
+            UInt128 own = Hash(ring, logTime);
+            ofRing?.Invoke(ring.Ring!.Group, own);
+            hash.Add(StateHash.OfRing(ring.Ring!, own));
         }
 
         return hash.End();

@@ -57,8 +57,9 @@ internal sealed class SnapshotWriter
     public Checkpoint Checkpoint =>
         new(_slot, _chain, _tables.Skip(1).Aggregate(_tables[0].Hash, (sum, table) => unchecked(sum + StateHash.OfRing(table.Ring!, table.Hash))));
 
-    /// <summary>A short hash of each ring's state, by its group in a shared log, and otherwise by 0. Complete once all is written.</summary>
-    public ImmutableArray<(int Group, uint Hash)> RingHashes => [.. _tables.Select(static table => (table.Ring?.Group ?? 0, (uint)table.Hash))];
+    /// <summary>For <see cref="SlotTrail.States"/>. Complete once all is written.</summary>
+    public ImmutableArray<(int Group, uint Hash)> RingHashes =>
+        _tables.Length == 1 ? [(0, (uint)_tables[0].Hash)] : [.. _tables.Skip(1).Select(static table => (table.Ring!.Group, (uint)table.Hash))];
 
     /// <summary>Why no snapshot can come of it, or null: a key's state cannot be exported. Alike on every replica.</summary>
     public string? Failure => Array.Find(_tables, static table => table.Failure is not null) is { Failure: var (key, error) } failed

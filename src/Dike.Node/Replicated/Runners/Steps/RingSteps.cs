@@ -141,7 +141,7 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
     {
         Invariant.Require(part is null, $"the part of slot {_at.Slot} has changed no key");
         _log?.Undo();
-        foreach (ref readonly KeyUndo undo in Changed)
+        foreach (ref KeyUndo undo in CollectionsMarshal.AsSpan(_undos))
         {
             if (undo.Existed)
             {
@@ -155,6 +155,8 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
 
             if (Costs.IsWeighed(undo.Place))
             {
+                // The table has the state again, and a full heap has no room for it twice.
+                (undo.Machine, undo.Export) = (null, default);
                 applier.Trim();
             }
         }
