@@ -29,5 +29,8 @@ internal static class Needles
 {
     private static readonly ConcurrentDictionary<string, int> Runs = new();
 
+    /// <summary>The fourth run differs instead.</summary>
+    public static void Delay(string needle) => Runs[needle] = -1;
+
     public static int Read(string needle) => Runs.AddOrUpdate(needle, 1, (_, runs) => runs + 1) == 3 ? 1 : 0;
 }

@@ -17,33 +17,65 @@ public sealed class DivergenceTraceTests
     [InlineData("procedure", "check", Slot + "Compass.Steer on key 'a'")]
     [InlineData("state", "snapshot", "The state of Compass differs, in ring 'Compass'. Its last calls: Compass.Keep on key 'a'")]
     [InlineData("state", "check", "The state of Compass differs, in ring 'Compass'. Its last calls: Compass.Keep on key 'a'")]
-    public Task HaltedReplica_NamesTheClassTheMethodAndTheKey(string way, string finder, string expected) => Bank.RunAsync(
-        async bank =>
-        {
-            await AddAsync(bank, 1_100);
-            await bank.PauseAsync(TimeSpan.FromSeconds(1));
-            await bank.Cluster.Nodes[0].StopAsync();
-            await bank.Cluster.StartAsync([bank.Cluster.Nodes[0]]);
-            await bank.Dike.Compass("b").SetAsync(1);
-            await bank.PauseAsync(TimeSpan.FromSeconds(1));
+    public Task HaltedReplica_NamesTheClassTheMethodAndTheKey(string way, string finder, string expected) => RunAsync(async bank =>
+    {
+        await AddAsync(bank, 1_100);
+        await bank.PauseAsync(TimeSpan.FromSeconds(1));
+        await bank.Cluster.Nodes[0].StopAsync();
+        await bank.Cluster.StartAsync([bank.Cluster.Nodes[0]]);
+        await bank.Dike.Compass("b").SetAsync(1);
+        await bank.PauseAsync(TimeSpan.FromSeconds(1));
 
-            await DivergeAsync(bank.Dike.Compass("a"), way, needle: $"{way} {finder}");
-            await AddAsync(bank, finder == "commands" ? 1_500 : 5);
-            await bank.PauseAsync(TimeSpan.FromMilliseconds(100));
-            await Task.WhenAny(
-                finder == "check" ? bank.Dike.Admin.Cluster.CheckAsync() : Task.WhenAll(bank.Cluster.Nodes.Select(node => node.SnapshotAsync())),
-                bank.PauseAsync(TimeSpan.FromSeconds(1)));
-            await bank.PauseAsync(TimeSpan.FromSeconds(1));
+        await DivergeAsync(bank.Dike.Compass("a"), way, needle: $"{way} {finder}");
+        await AddAsync(bank, finder == "commands" ? 1_500 : 5);
+        await bank.PauseAsync(TimeSpan.FromMilliseconds(100));
+        await Task.WhenAny(
+            finder == "check" ? bank.Dike.Admin.Cluster.CheckAsync() : Task.WhenAll(bank.Cluster.Nodes.Select(node => node.SnapshotAsync())),
+            bank.PauseAsync(TimeSpan.FromSeconds(1)));
+        await bank.PauseAsync(TimeSpan.FromSeconds(1));
 
-            Exception halt = Assert.Single(bank.Cluster.Nodes.SelectMany(node => node.Shard!.Groups.All), host => host.IsHalted).HaltedBy!;
-            Assert.Matches(expected, halt.Message);
-        },
+        Assert.Matches(expected, HaltOf(bank));
+    });
+
+    [Fact]
+    public Task Replica_ThatDiffersOnlyInItsReplay_NamesTheCommand() => RunAsync(async bank =>
+    {
+        const string Needle = "replay";
+        Needles.Delay(Needle);
+        await bank.Dike.Compass("a").TellAsync(Needle);
+        await AddAsync(bank, 1_100);
+        await bank.PauseAsync(TimeSpan.FromMilliseconds(100));
+
+        await bank.Cluster.Nodes[0].StartAsync();
+        await bank.PauseAsync(TimeSpan.FromSeconds(3));
+
+        Assert.Matches(Slot + "Compass.Tell on key 'a'", HaltOf(bank));
+    });
+
+    [Fact]
+    public Task Check_DoesNotWaitForTheIndexesOfAReplicaThatItHalts() => RunAsync(async bank =>
+    {
+        await bank.Dike.Compass("a").KeepAsync("indexes");
+        TimeSpan start = bank.Cluster.Loop.Elapsed;
+
+        IReadOnlyList<PartitionCheck> checks = await bank.Dike.Admin.Cluster.CheckAsync();
+
+        Assert.True(checks.Single(check => check.Ring == nameof(Compass)).Differs);
+        Assert.All(checks, check => Assert.Empty(check.IndexProblems));
+        Assert.InRange(bank.Cluster.Loop.Elapsed - start, TimeSpan.Zero, TimeSpan.FromSeconds(5));
+    });
+
+    private static Task RunAsync(Func<Bank, Task> script) => Bank.RunAsync(
+        script,
         configure: node =>
         {
             node.StateMachines.AddRing<Compass>(ring => ring.Partitions = 1);
             node.Rehearse = false;
         },
         mayHalt: true);
+
+    private static string HaltOf(Bank bank) =>
+        Assert.Single(bank.Cluster.Nodes.SelectMany(node => node.Shard!.Groups.All), host => host.IsHalted).HaltedBy!.Message;
 
     private static Task AddAsync(Bank bank, int times) => Task.WhenAll(Enumerable.Range(0, times).Select(_ => bank.Dike.Pouch("a").AddAsync(1)));
 

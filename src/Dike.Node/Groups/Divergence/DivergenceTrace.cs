@@ -53,6 +53,15 @@ internal sealed class DivergenceTrace(AppliedLog log, DivergenceWatch watch)
         }
     }
 
+    /// <summary>A member has come back. It has missed reports, or replays slots that were compared with its last run.</summary>
+    public void Retell(ReplicaId member, GroupOutputs outputs)
+    {
+        if (_last is { } report)
+        {
+            outputs.GroupSends.Add((member, report with { Marks = [.. log.Trail.Marks.Between(Slot.None, report.Slot)] }));
+        }
+    }
+
     public void Receive(ReplicaId from, TrailReport report)
     {
         if (!watch.IsOther(from))
@@ -80,7 +89,8 @@ internal sealed class DivergenceTrace(AppliedLog log, DivergenceWatch watch)
     public void Forget()
     {
         _peers.Clear();
-        log.Trail.DropThrough(log.Applied);
+        log.Trail.Marks.DropThrough(log.Applied);
+        log.Trail.DropHeld(log.Applied);
         DropBatches(log.Applied);
     }
 
@@ -102,7 +112,7 @@ internal sealed class DivergenceTrace(AppliedLog log, DivergenceWatch watch)
             compared = through < compared ? through : compared;
         }
 
-        log.Trail.DropThrough(compared);
+        log.Trail.DropHeld(compared);
         DropBatches(compared);
     }
 

@@ -252,6 +252,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
         }
         else if (hasCome && watch.IsOther(peer))
         {
+            Trace.Retell(peer, outputs);
             outputs.GroupSends.AddRange(watch.Latest.Select(checkpoint => (peer, (GroupMessage)new HashReport(checkpoint, IsQuestion: true))));
         }
     }

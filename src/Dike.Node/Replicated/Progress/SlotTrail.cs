@@ -42,10 +42,9 @@ internal sealed class SlotTrail
     public (uint Method, string Key)? FindHeld(Slot slot) =>
         _held.FirstOrDefault(one => one.Slot == slot) is { Key: not null } held ? (held.Method, held.Key) : null;
 
-    public void DropThrough(Slot slot)
+    public void DropHeld(Slot through)
     {
-        Marks.DropThrough(slot);
-        while (_held.TryPeek(out (Slot Slot, uint Method, string Key) first) && first.Slot <= slot)
+        while (_held.TryPeek(out (Slot Slot, uint Method, string Key) first) && first.Slot <= through)
         {
             _held.Dequeue();
         }

@@ -16,7 +16,10 @@ internal sealed class IndexCheck(ClientShell shell, RingRoute ring, int partitio
             return [];
         }
 
-        string?[] found = await Task.WhenAll(replicas.Where(one => one.IsCompared).Select(one => AskAsync(one.Node, token))).ConfigureAwait(false);
+        // A replica that differs halts, and would answer only with the timeout.
+        ReplicaCheck[] compared = [.. replicas.Where(one => one.IsCompared)];
+        IEnumerable<ReplicaCheck> agreeing = compared.Where(one => 2 * compared.Count(other => other.StateHash == one.StateHash) > compared.Length);
+        string?[] found = await Task.WhenAll(agreeing.Select(one => AskAsync(one.Node, token))).ConfigureAwait(false);
         return [.. found.OfType<string>()];
     }
 
