@@ -202,6 +202,7 @@ internal sealed class CallFlow(
             }
             else
             {
+                call.FollowsCrash |= hasCrashed;
                 _waiting.Add(call);
             }
         }

@@ -9,9 +9,9 @@ internal static class LongReads
     private static readonly TimeSpan LeastFatal = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Whether a call that was in flight at a crash may have caused that, and must not reach another node.</summary>
-    /// <remarks>A command must be repeated, because only that tells its outcome. A poll is always in flight for long.</remarks>
+    /// <remarks>A command must be repeated, because only that tells its outcome. A parked poll is always in flight for long.</remarks>
     public static bool MayHaveCrashed(PendingCall call, TimeSpan now) =>
-        call.Request is KeyedRequest { Method.IsQuery: true, Poll: null } read
+        call.Request is KeyedRequest { Method.IsQuery: true } read && (!read.AwaitsChange || call.FollowsCrash)
         && read.Method.Tag != TransactionPart.Tag && read.Aim?.Scan is null or { NamesMethod: true }
         && now - call.SentAt >= LeastFatal;
 

@@ -82,6 +82,9 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     /// <summary>The follower to which the leader has passed this read, or null.</summary>
     public string? PassedTo { get => _retries?.PassedTo; set => Retry.PassedTo = value; }
 
+    /// <summary>Whether a node has crashed while it had this call.</summary>
+    public bool FollowsCrash { get; set; }
+
     /// <summary>Not placed before this time.</summary>
     public TimeSpan NotBefore { get => _retries?.NotBefore ?? TimeSpan.Zero; set => Retry.NotBefore = value; }
 

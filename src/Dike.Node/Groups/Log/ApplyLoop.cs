@@ -235,6 +235,8 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
         }
         else if (watch.At(slot) is { } own)
         {
+            // A replica drops its messages while a long hash blocks its shard.
+            Trace.Retell(from, outputs);
             outputs.GroupSends.Add((from, new HashReport(own, IsQuestion: false)));
         }
     }
