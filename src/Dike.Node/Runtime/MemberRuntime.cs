@@ -262,7 +262,7 @@ internal sealed class MemberRuntime : IAsyncDisposable
         return new HandlerPatrol(
             parts.Files.Identity.Name, handlers, options.HeartbeatInterval, options.ElectionTimeout, parts.Logger, options.Grace)
         {
-            OnLook = threads.LookForEndless,
+            OnLook = (Action)new RunningReadWatch(handlers, parts.Acceptor.TellClients).Look + threads.LookForEndless,
         };
     }
 

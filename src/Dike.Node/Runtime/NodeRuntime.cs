@@ -143,7 +143,6 @@ internal sealed class NodeRuntime : IAsyncDisposable
     /// <summary>The part of a clean stop in which the node still runs.</summary>
     public async Task RetireAsync()
     {
-        Parts.Acceptor.TellClients(Dike.Wire.CallResult.Farewell);
         if (Volatile.Read(ref _member) is { } leading)
         {
             long start = _options.Platform.Time.GetTimestamp();

@@ -187,7 +187,7 @@ internal sealed class CallFlow(
     }
 
     /// <summary>The link has ended: what was in flight on it must go elsewhere, unless it may have crashed the node.</summary>
-    public void OnDown(NodeLink link, TimeSpan now, bool isUnreadable, bool hasCrashed)
+    public void OnDown(NodeLink link, TimeSpan now, bool isUnreadable)
     {
         foreach (PendingCall call in _inFlight.Values.Where(call => call.Link == link).ToArray())
         {
@@ -196,13 +196,12 @@ internal sealed class CallFlow(
             call.UnreadableAnswers += isUnreadable ? 1 : 0;
             call.Tried(link.NodeName!, $"the connection ended: {link.Problem}");
             routes.ForgetLeader(call.Group, link.NodeName!);
-            if (hasCrashed && LongReads.MayHaveCrashed(call, now))
+            if (LongReads.MayHaveCrashed(call, link))
             {
                 End(call, null, Fail.MayHaveCrashed(call, link));
             }
             else
             {
-                call.FollowsCrash |= hasCrashed;
                 _waiting.Add(call);
             }
         }

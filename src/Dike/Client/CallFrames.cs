@@ -22,7 +22,7 @@ internal static class CallFrames
             keyed.Arguments)
         {
             MaxStalenessMs = BoundOf(keyed),
-            Extras = pass == ReadPass.None ? Watches.ExtrasOf(call, keyed, timeoutMs) : (keyed.Extras ?? CallExtras.Empty) with { Pass = pass },
+            Extras = pass == ReadPass.None ? Watches.ExtrasOf(keyed, timeoutMs) : (keyed.Extras ?? CallExtras.Empty) with { Pass = pass },
             Scan = keyed.Aim?.Scan,
         },
         CreateRingRequest ring => new CreateRing(correlation, ring.Name, ring.Machine, ring.Partitions, ring.Replicas, timeoutMs),

@@ -98,7 +98,7 @@ internal sealed class ClientCore
         {
             // An endpoint that answers the handshake in another protocol is not a node.
             _links.Down(link, now, reason, isRefused: isUnreadable && link.State == LinkState.Greeting);
-            AfterDown(link, now, isUnreadable, hasCrashed: link.WouldCrash && !isUnreadable);
+            AfterDown(link, now, isUnreadable);
         }
     }
 
@@ -119,8 +119,8 @@ internal sealed class ClientCore
             case Refused refused when link.State == LinkState.Greeting:
                 Cut(link, now, ProtocolRefusal.Explain(refused.Reason, isClient: true), isRefused: !Refused.IsTransient(refused.Reason));
                 break;
-            case CallResult { Correlation: 0, Code: CallResult.StoppingCode } when link.State == LinkState.Ready:
-                link.WouldCrash = false;
+            case CallResult { Correlation: 0, Code: RunningRead.Code } notice when link.State == LinkState.Ready:
+                link.RunningReads = LongReads.In(notice);
                 break;
             case CallResult result when link.State == LinkState.Ready:
                 OnAnswer(link, result.Correlation, result, now);
@@ -234,10 +234,10 @@ internal sealed class ClientCore
         AfterDown(link, now);
     }
 
-    private void AfterDown(NodeLink link, TimeSpan now, bool isUnreadable = false, bool hasCrashed = false)
+    private void AfterDown(NodeLink link, TimeSpan now, bool isUnreadable = false)
     {
         _refresh.OnDown(link);
-        _calls.OnDown(link, now, isUnreadable, hasCrashed);
+        _calls.OnDown(link, now, isUnreadable);
         WireFormat.Require(link.State != LinkState.Down || link.Awaiting == 0);
         _links.SetDue(now, _alarm);
     }

@@ -162,7 +162,7 @@ internal sealed class LinkTable(ClientSettings settings, IClientShell shell, Fun
         link.NodeName = welcome.NodeName;
         link.Limits = welcome.Extensions.Limits;
         link.FeatureLevel = welcome.Extensions.FeatureLevel;
-        link.WouldCrash = link.FeatureLevel >= FeatureLevels.Farewells;
+        link.RunningReads = [];
         link.AwaitsRestore = welcome.Extensions.AwaitsRestore;
         link.Contracts = new BuildContracts(welcome.NodeName, welcome.Contracts);
         link.MaxFrameBytes = Math.Min(settings.MaxFrameBytes, welcome.MaxFrameBytes);

@@ -1,3 +1,5 @@
+using Dike.Wire;
+
 namespace Dike.Client;
 
 /// <summary>How far a link has come.</summary>
@@ -34,8 +36,8 @@ internal sealed class NodeLink(string address)
     /// <summary>The highest feature level that the node's build supports.</summary>
     public int FeatureLevel { get; set; }
 
-    /// <summary>Whether the end of the current connection would mean that the node has crashed, because it has announced no stop.</summary>
-    public bool WouldCrash { get; set; }
+    /// <summary>What keeps the node busy, by its last notice on the current connection.</summary>
+    public IReadOnlyList<RunningRead> RunningReads { get; set; } = [];
 
     /// <summary>Whether the node waited for a restore when this link was made.</summary>
     public bool AwaitsRestore { get; set; }

@@ -76,14 +76,8 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
     /// <summary>When it was first sent under its present id.</summary>
     public TimeSpan FirstSentAt { get; private set; }
 
-    /// <summary>When its last attempt was sent.</summary>
-    public TimeSpan SentAt { get; private set; }
-
     /// <summary>The follower to which the leader has passed this read, or null.</summary>
     public string? PassedTo { get => _retries?.PassedTo; set => Retry.PassedTo = value; }
-
-    /// <summary>Whether a node has crashed while it had this call.</summary>
-    public bool FollowsCrash { get; set; }
 
     /// <summary>Not placed before this time.</summary>
     public TimeSpan NotBefore { get => _retries?.NotBefore ?? TimeSpan.Zero; set => Retry.NotBefore = value; }
@@ -198,7 +192,6 @@ internal sealed class PendingCall(long id, CallRequest request, TimeSpan deadlin
         Link = link;
         Correlation = correlation;
         Group = group;
-        SentAt = now;
         if (Attempts == 0)
         {
             FirstSentAt = now;

@@ -18,11 +18,10 @@ internal sealed class Watches(ClientSettings settings, IClientShell shell, LinkT
     public static TimeSpan WaitOf(long id, CallRequest request, TimeSpan now) =>
         request.AwaitsChange ? TimeSpan.FromMilliseconds(LeastWaitMs + (((id * 7_919) + now.Ticks) % SpreadMs)) : TimeSpan.Zero;
 
-    /// <summary>The extras of one attempt, with what is left of the wait. After a crash it does not wait, to show that its query ends.</summary>
-    public static CallExtras? ExtrasOf(PendingCall call, KeyedRequest request, int timeoutMs) =>
-        request.Extras is { Poll: { IsFirst: false } poll } extras
-            ? extras with { Poll = poll with { WaitMs = call.FollowsCrash ? 0 : Math.Max(0, timeoutMs - (int)request.Timeout.TotalMilliseconds) } }
-            : request.Extras;
+    /// <summary>The extras of one attempt, with what is left of the wait.</summary>
+    public static CallExtras? ExtrasOf(KeyedRequest request, int timeoutMs) => request.Extras is { Poll: { IsFirst: false } poll } extras
+        ? extras with { Poll = poll with { WaitMs = Math.Max(0, timeoutMs - (int)request.Timeout.TotalMilliseconds) } }
+        : request.Extras;
 
     /// <summary>Whether a poll's wait has ended without a change, so that it starts over.</summary>
     public static bool IsUnchanged(PendingCall call, Frame answer) =>

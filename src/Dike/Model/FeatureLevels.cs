@@ -179,9 +179,6 @@ internal static class FeatureLevels
     /// <summary>A leader passes long read-only procedures on to a follower. Only those two nodes and the client need it.</summary>
     public const int PassedReports = 9;
 
-    /// <summary>A node tells its clients that it stops as planned. Only that node needs it.</summary>
-    public const int Farewells = 9;
-
     /// <summary>A node captures only chosen parts of a ring, for SQL and exports. Only that node needs it.</summary>
     public const int ChosenParts = 9;
 

@@ -64,9 +64,6 @@ internal sealed record CallResult(
     /// <summary>The code of a referral by a replica that serves no call until an operator acts.</summary>
     public const string HaltedCode = "halted";
 
-    /// <summary>Of <see cref="Farewell"/>.</summary>
-    public const string StoppingCode = "stopping";
-
     /// <summary>With <see cref="CallStatus.LeadershipLost"/>, which every client retries: the connection had no room for the result.</summary>
     public const string CongestedCode = "congested";
 
@@ -106,9 +103,6 @@ internal sealed record CallResult(
         reader.String(FrameLimits.MaxCodeBytes),
         reader.String(FrameLimits.MaxMessageBytes),
         reader.Bytes(int.MaxValue));
-
-    /// <summary>Tells a client that the node stops as planned. It answers no call, so clients of earlier releases ignore it.</summary>
-    public static CallResult Farewell => new(0, CallStatus.NoQuorum, Outcome.NotApplied, 0, StoppingCode, "", default);
 
     /// <summary>Why a status and an outcome from the wire are nonsense, or null.</summary>
     public static string? InvalidStatus(CallStatus status, Outcome outcome)

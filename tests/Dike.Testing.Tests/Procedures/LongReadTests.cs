@@ -1,4 +1,7 @@
 using Dike.Node.Groups;
+using Dike.Node.Replicated;
+using Dike.Node.Runtime;
+using Dike.Node.Shards;
 using Dike.Testing.Virtual;
 
 namespace Dike.Testing.Tests.Procedures;
@@ -59,22 +62,31 @@ public sealed class LongReadTests
     });
 
     [Theory]
-    [InlineData(300, false, false)]
-    [InlineData(300, true, true)]
-    [InlineData(10, false, true)]
-    public Task Read_ThatANodeHasHadForLongAtItsCrash_ReachesNoOther(int heldMs, bool saysFarewell, bool isCarried) => Bank.RunAsync(async bank =>
+    [InlineData("a", false, false)]
+    [InlineData("a", true, false)]
+    [InlineData("b", false, true)]
+    [InlineData(null, false, true)]
+    public Task Read_ThatANodeRunsAtItsCrash_ReachesNoOther(string? runningKey, bool isWatch, bool isCarried) => Bank.RunAsync(async bank =>
     {
         await bank.Dike.Pouch("a").CentsAsync();
-        VirtualNode leader = bank.Cluster.LeaderOf(bank.Rings(nameof(Pouch)).First().Description.Group.Value)!;
-        if (saysFarewell)
+        AppliedRing pouches = bank.Rings(nameof(Pouch)).First();
+        VirtualNode leader = bank.Cluster.LeaderOf(pouches.Description.Group.Value)!;
+        uint cents = pouches.Contract.Methods.Single(method => method.Name == nameof(Pouch.Cents)).Tag;
+        var running = new RunningHandler();
+        var watch = new RunningReadWatch([running], leader.Runtime!.Parts.Acceptor.TellClients);
+        running.Enter(new HandlerCall(pouches.Description, pouches.Contract, cents, runningKey ?? "a", default));
+        watch.Look();
+        watch.Look();
+        if (runningKey is null)
         {
-            leader.Runtime!.Parts.Acceptor.TellClients(Wire.CallResult.Farewell);
-            await bank.PauseAsync(TimeSpan.FromMilliseconds(10));
+            running.Leave();
+            watch.Look();
         }
 
+        await bank.PauseAsync(TimeSpan.FromMilliseconds(10));
         leader.Process!.Pause(TimeSpan.FromSeconds(10));
-        Task<long> read = bank.Dike.Pouch("a").CentsAsync();
-        await bank.PauseAsync(TimeSpan.FromMilliseconds(heldMs));
+        Task<long> read = isWatch ? bank.Dike.Pouch("a").WatchCentsAsync().FirstAsync().AsTask() : bank.Dike.Pouch("a").CentsAsync();
+        await bank.PauseAsync(TimeSpan.FromMilliseconds(300));
         leader.Kill();
 
         if (isCarried)

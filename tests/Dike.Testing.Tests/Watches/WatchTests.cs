@@ -231,31 +231,6 @@ public sealed class WatchTests
         Assert.All(viewers, viewer => Assert.Equal([0, 1 << 20], viewer.Seen));
     });
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public Task Watch_SurvivesEachCrash_UnlessTheNextNodeCrashesBeforeItHasRunTheQuery(bool hasRun) => RunAsync(
-        async run =>
-        {
-            await run.Client.Admin.GetStatusAsync();
-            Viewer<int> viewer = await ViewAsync(run, run.Client.Dial("a").WatchValueAsync());
-            VirtualNode first = run.Nodes.Single(node => node.Runtime!.Parts.Queue.Polls.Weight > 0);
-            VirtualNode[] others = [.. run.Nodes.Except([first])];
-            Array.ForEach(hasRun ? [] : others, node => node.Process!.Pause(TimeSpan.FromSeconds(10)));
-
-            first.Kill();
-            await run.WaitAsync(hasRun ? 10 : 0.5);
-            Array.ForEach(others, node => node.Kill());
-            await run.WaitAsync(0.1);
-            await run.Cluster.StartAsync(run.Cluster.Nodes);
-            await run.Client.Dial("a").AddAsync(1);
-            await run.WaitAsync(10);
-
-            Assert.Equal(hasRun ? [0, 1] : [0], viewer.Seen);
-            Assert.Equal(hasRun ? null : true, viewer.Error?.Message.Contains("may have crashed", StringComparison.Ordinal));
-        },
-        nodes: 3);
-
     [SlowFact]
     public async Task TestCluster_BecomesIdle_AndSkipsTime_BesideAWatch()
     {

@@ -41,9 +41,9 @@ internal sealed class Watches(AppliedRing applier, Func<Call, Moment, GroupOutpu
     public void Add(CallTicket ticket, Call call, long nowMs)
     {
         WatchedQuery query = _index.GetOrAdd(call);
-        long dueMs = call.Poll!.IsFirst || call.Poll.WaitMs == 0 ? 0 : SweepAt(nowMs + call.Poll.WaitMs);
+        long dueMs = call.Poll!.IsFirst ? 0 : SweepAt(nowMs + call.Poll.WaitMs);
         _polls.Add(ticket, query.Polls.AddLast(new ParkedPoll(ticket, call, query, ++_lastNumber, dueMs)));
-        if (dueMs == 0 || call.Poll.Seen != query.Hash)
+        if (call.Poll.Seen != query.Hash)
         {
             Enqueue(query);
         }
