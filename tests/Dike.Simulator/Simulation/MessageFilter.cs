@@ -9,11 +9,11 @@ namespace Dike.Testing.Simulation;
 /// </summary>
 internal sealed class MessageFilter
 {
-    /// <summary>Ordinals are below it.</summary>
+    /// <summary>The ordinals that a plan may stop are below it.</summary>
     public const int Ordinals = 68;
 
-    private readonly int[] _faults = new int[Ordinals];
-    private readonly FaultKind[] _by = new FaultKind[Ordinals];
+    private readonly int[] _faults = new int[byte.MaxValue + 1];
+    private readonly FaultKind[] _by = new FaultKind[byte.MaxValue + 1];
     private int _open;
 
     /// <summary>Whether everything passes.</summary>
