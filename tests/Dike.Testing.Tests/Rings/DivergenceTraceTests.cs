@@ -77,7 +77,8 @@ public sealed class DivergenceTraceTests
     private static string HaltOf(Bank bank) =>
         Assert.Single(bank.Cluster.Nodes.SelectMany(node => node.Shard!.Groups.All), host => host.IsHalted).HaltedBy!.Message;
 
-    private static Task AddAsync(Bank bank, int times) => Task.WhenAll(Enumerable.Range(0, times).Select(_ => bank.Dike.Pouch("a").AddAsync(1)));
+    private static Task<long[]> AddAsync(Bank bank, int times) =>
+        Task.WhenAll(Enumerable.Range(0, times).Select(_ => bank.Dike.Pouch("a").AddAsync(1)));
 
     private static Task DivergeAsync(ICompass compass, string way, string needle) => way switch
     {
