@@ -34,11 +34,7 @@ internal static class GroupMessageCodec
                 writer.Bytes(MemberFormat.ToBytes(invite.Members));
                 break;
             case HashReport report:
-                writer.Int64(report.Checkpoint.Slot.Value);
-                Write(writer, report.Checkpoint.Chain);
-                writer.Bool(report.Checkpoint.StateHash is not null);
-                Write(writer, report.Checkpoint.StateHash ?? default);
-                writer.Bool(report.IsQuestion);
+                Write(writer, report);
                 break;
             case SnapshotBlockAsked asked:
                 writer.Int64(asked.Slot.Value);
@@ -112,6 +108,15 @@ internal static class GroupMessageCodec
             _ => throw new InvalidFrameException($"group message of unknown kind {kind}"),
         };
         return message.Invalid() is { } reason ? throw new InvalidFrameException($"{message.Kind}: {reason}") : message;
+    }
+
+    private static void Write(WireWriter writer, HashReport report)
+    {
+        writer.Int64(report.Checkpoint.Slot.Value);
+        Write(writer, report.Checkpoint.Chain);
+        writer.Bool(report.Checkpoint.StateHash is not null);
+        Write(writer, report.Checkpoint.StateHash ?? default);
+        writer.Bool(report.IsQuestion);
     }
 
     private static void Write(WireWriter writer, TrailReport trail)

@@ -28,7 +28,7 @@ public static class Brakes
 
     public static long Dawdle()
     {
-        Thread.Sleep(10);
+        Thread.SpinWait(1_000_000);
         return 1;
     }
 

@@ -41,7 +41,7 @@ internal sealed class DivergenceWatch(ReplicaId self, ImmutableArray<ReplicaId> 
     private bool _isOpenOfState;
     private int _openTicks;
 
-    /// <inheritdoc cref="DivergenceTrace.Explain"/>
+    /// <summary>Sentences on where this replica differs from a member, each after a space; or none.</summary>
     public Func<ReplicaId, string> Explain { get; set; } = static _ => "";
 
     public bool HasOthers => members.Length > 1;

@@ -276,7 +276,6 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         (SnapshotInfo info, RestoredState? restored, Exception? failure) = saved;
         Invariant.Require(_saving?.Info.Slot == info.Slot, $"saved {info}, saving {_saving?.Info}");
         byte format = restored?.Format ?? (_saving!.Frozen is null ? default : ContentFormat.Head);
-        string origin = _saving!.Machine is null ? "written" : "fetched";
         _saving = null;
         if (_untold is { } own)
         {
@@ -288,7 +287,7 @@ internal sealed class GroupSnapshots(Replica replica, ApplyLoop loop, SnapshotIn
         if (failure is InvalidFrameException or LogDamagedException)
         {
             // A donor's fault, a build that cannot read it, or a disk that does not give back what it was given; this replica stays as it was and fetches anew when a snapshot is offered again.
-            outputs.SnapshotNotices.Add($"The snapshot {info} that was {origin} cannot be used: {failure.Message}.");
+            outputs.SnapshotNotices.Add($"The snapshot {info} that was fetched cannot be used: {failure.Message}.");
             return false;
         }
 

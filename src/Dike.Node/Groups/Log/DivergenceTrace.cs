@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
+using Dike.Node.Groups.Divergence;
 using Dike.Node.Groups.Messages;
 using Dike.Node.Groups.Poison;
 using Dike.Node.Replicated;
 using Dike.Paxos;
 using Dike.Wire;
 
-namespace Dike.Node.Groups.Divergence;
+namespace Dike.Node.Groups;
 
 /// <summary>
 /// Finds the command or the ring at which this replica first differs from another member. It only gives words to the
@@ -79,7 +80,7 @@ internal sealed class DivergenceTrace(AppliedLog log, DivergenceWatch watch)
         Compare();
     }
 
-    /// <summary>Sentences on where this replica differs from a member, each after a space; or none.</summary>
+    /// <inheritdoc cref="DivergenceWatch.Explain"/>
     public string Explain(ReplicaId member) => _peers.TryGetValue(member, out Peer? peer) ? peer.Command + peer.Ring : "";
 
     /// <summary>A member is down, and may come back repaired.</summary>
