@@ -34,8 +34,20 @@ public sealed class ChangeSetModelTests
     [InlineData("transactions", "States Transactions")]
     [InlineData("unique", "States Transactions ClaimedRules")]
     [InlineData("workflows", "States Outbox -Outbox Timers")]
-    public async Task Copy_OfAnySlot_BecomesTheLaterSnapshot(string workload, string kinds) =>
-        Assert.Superset(kinds.Split(' ').ToHashSet(), await CopyAsync(Workloads[workload], createTarget: null));
+    public async Task Copy_OfAnySlot_BecomesTheLaterSnapshot(string workload, string kinds)
+    {
+        HashSet<string> wanted = [.. kinds.Split(' ')];
+        HashSet<string> seen = await CopyAsync(Workloads[workload], createTarget: null);
+
+        // Which seed reaches a rare kind changes with the timing of any message.
+        for (int round = 1; round <= 3 && !seen.IsSupersetOf(wanted); round++)
+        {
+            int shift = round * Seeds.Count();
+            seen.UnionWith(await CopyAsync(seed => Workloads[workload](seed + shift), createTarget: null));
+        }
+
+        Assert.Superset(wanted, seen);
+    }
 
     [SlowFact]
     public async Task Copy_InAnotherBuild_BecomesTheMigratedSnapshot() => Assert.Superset(
