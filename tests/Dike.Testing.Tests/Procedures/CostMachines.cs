@@ -1,5 +1,12 @@
 namespace Dike.Testing.Tests.Procedures;
 
+/// <summary>An array of a billion of these takes 32 TB.</summary>
+[System.Runtime.CompilerServices.InlineArray(4_096)]
+internal struct Slab
+{
+    private long _first;
+}
+
 /// <summary>A state that only an export can undo.</summary>
 [StateMachine, StateIndex("ByDone", nameof(_isDone))]
 internal sealed partial class Folio
@@ -34,6 +41,16 @@ internal sealed partial class Folio
     }
 
     [Command]
+    public int Reserve(int slabs)
+    {
+        _lines.Add("lost");
+        return new Slab[slabs].Length;
+    }
+
+    [Command]
+    public void Tell(string key, CommandContext context) => context.Send<Folio>(key).Finish();
+
+    [Command]
     public void Label(CommandContext context) => _parent = context.GetSetting("Label", "none");
 
     [Command(Internal = true)]
@@ -49,18 +66,29 @@ internal sealed partial class Folio
     public string Text() => string.Concat(_lines);
 }
 
-/// <summary>State collections, one of them indexed.</summary>
-[StateMachine, StateIndex("ByTag", nameof(_tags))]
+/// <summary>State collections, one of them indexed, and an indexed plain list.</summary>
+[StateMachine, StateIndex("ByTag", nameof(_tags)), StateIndex("ByMark", nameof(_marks))]
 internal sealed partial class Binder
 {
     private readonly StateList<string> _pages = new();
     private readonly StateSet<string> _tags = new();
+    private readonly List<string> _marks = [];
 
     [Command]
     public void Add(int length) => _pages.Add(new string('x', length));
 
     [Command]
     public void Tag(string tag) => _tags.Add(tag);
+
+    [Command]
+    public void Mark(string mark) => _marks.Add(mark);
+
+    [Command]
+    public int Reserve(int slabs)
+    {
+        _pages.Add("lost");
+        return new Slab[slabs].Length;
+    }
 
     [Query]
     public int Lines() => _pages.Count;
@@ -141,6 +169,30 @@ internal sealed partial class Surveyor
         }
 
         return found;
+    }
+
+    [Procedure]
+    private static void Remark(string key, int rounds, ProcedureContext call)
+    {
+        for (int round = 0; round < rounds; round++)
+        {
+            call.Binder(key).Mark($"{key}-{round}");
+            _ = call.BinderPartitions().ByMark($"{key}-{round}").Count();
+        }
+    }
+
+    [Procedure(ReadOnly = true)]
+    private static int Filter(string key, int rounds, bool isNarrow, ProcedureContext call) => Enumerable.Range(0, rounds).Sum(round =>
+        call.BinderPartitions().ByTag($"{key}-0")
+            .And(isNarrow ? call.BinderPartitions().ByTag($"{key}-{round}") : call.BinderPartitions().ByTag())
+            .Count());
+
+    [Procedure]
+    private static int Reserve(string key, int own, int ofStep, ProcedureContext call)
+    {
+        call.Folio(key).Add(1);
+        call.Binder(key).Add(1);
+        return call.Binder(key).Reserve(ofStep) + new Slab[own].Length;
     }
 
     [Procedure]

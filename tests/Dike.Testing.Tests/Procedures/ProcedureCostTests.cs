@@ -85,9 +85,43 @@ public sealed class ProcedureCostTests
     [SlowFact]
     public Task LookUps_ThatIndexOneKeyAgainAndAgain_Count() => RunAsync(async (bank, surveyor) =>
     {
-        Assert.Equal(500, await surveyor.RetagAsync("few", 500));
+        await surveyor.RemarkAsync("few", 300);
 
-        await TooLargeAsync(surveyor.RetagAsync("many", 5_000), "Move the look-up out of the loop");
+        await TooLargeAsync(surveyor.RemarkAsync("many", 5_000), "Move the look-up out of the loop");
+    });
+
+    [SlowTheory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task LookUps_BetweenWritesToAStateSet_AllocateInProportion(bool isOnDisk) => RunAsync(
+        async (_, surveyor) =>
+        {
+            await AllocationsAsync("warm", 100);
+
+            long few = await AllocationsAsync("some", 500);
+            long many = await AllocationsAsync("many", 5_000);
+
+            Assert.InRange(many, 1, 15 * few);
+
+            async Task<long> AllocationsAsync(string key, int rounds)
+            {
+                long before = GC.GetAllocatedBytesForCurrentThread();
+                Assert.Equal(rounds, await surveyor.RetagAsync(key, rounds));
+                return GC.GetAllocatedBytesForCurrentThread() - before;
+            }
+        },
+        isOnDisk);
+
+    [SlowFact]
+    public Task Filters_CountOnlyTheLargeKeysThatTheyMustRead() => RunAsync(async (bank, surveyor) =>
+    {
+        await surveyor.RetagAsync("a", 5_000);
+        await surveyor.RetagAsync("b", 2);
+        await bank.Dike.Binder("b").AddAsync(MiB);
+
+        Assert.Equal(5_000, await surveyor.FilterAsync("a", 5_000, isNarrow: true));
+        Assert.Equal(100, await surveyor.FilterAsync("b", 100, isNarrow: false));
+        await TooLargeAsync(surveyor.FilterAsync("b", 300, isNarrow: false), "256 MiB of large keys");
     });
 
     [SlowTheory]

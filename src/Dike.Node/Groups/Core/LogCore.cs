@@ -69,6 +69,7 @@ internal sealed class LogCore
         Loop = new ApplyLoop(replica, Stored, log, new ApplyGuard(start, start.LastSuspect(recovered.Last)), watch);
         Loop.Snapshots = Snapshots = new GroupSnapshots(replica, Loop, recovered.Snapshot, applier.Description.Group, applier.Type, options);
         Leadership = new Leadership(replica, Members);
+        Loop.HasPassedStart = Leadership.HasPassedStart;
         Reports = new ReportPace(replica, Snapshots.AskForTurn);
         Proposer proposer = MakeProposer(applier, holder, options, host: null);
         Deploy = new GroupDeploy(replica, Loop, Snapshots, Leadership, options, start)

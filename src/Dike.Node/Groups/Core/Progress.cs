@@ -178,6 +178,7 @@ internal sealed class Progress(
         }
 
         loop.Advance(_applied, outputs);
+        Unfinished.Follow(outputs);
         members.Report(outputs);
         (int group, Responder? responder) = (0, rings[0].Responder);
         foreach (ref readonly AppliedCommand applied in CollectionsMarshal.AsSpan(_applied))

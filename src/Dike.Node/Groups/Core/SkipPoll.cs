@@ -25,9 +25,7 @@ internal sealed class SkipPoll(Replica replica, ApplyLoop loop, Proposer propose
     private int _ticks;
 
     /// <summary>Whether it needs ticks.</summary>
-    public bool IsBusy => IsPolling || loop.Hold.IsBusy;
-
-    public bool IsPolling => _question is not null;
+    public bool IsBusy => _question is not null || loop.Hold.IsBusy;
 
     /// <summary>Whether all members have agreed, so that this replica must lead although it is quarantined.</summary>
     public bool IsAgreed { get; private set; }

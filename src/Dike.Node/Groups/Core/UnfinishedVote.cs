@@ -13,36 +13,37 @@ namespace Dike.Node.Groups;
 /// <remarks>A report promises nothing, so a member that hears of one who has applied the slot can try it again at once.</remarks>
 internal sealed class UnfinishedVote(Replica replica, ApplyLoop loop, SkipPoll poll, GroupOptions options)
 {
-    private readonly Dictionary<ReplicaId, long> _reportedAt = [];
-    private Slot _slot;
+    /// <summary>In election timeouts. After that, a slot that was undone stops the replica as any other quarantine does.</summary>
+    private const int QuietTimeouts = 8;
+
+    private readonly Dictionary<ReplicaId, (Slot Slot, long Tick)> _reports = [];
+    private (Slot Slot, long Tick) _own;
     private long _ticks;
 
     /// <summary>Whether it needs ticks.</summary>
-    public bool IsBusy => loop.IsQuarantineUnfinished
+    public bool IsBusy => IsVoting || loop.ExpectsSkip;
+
+    private bool IsVoting => loop.IsQuarantineUnfinished
         && Math.Max(options.ClusterLevel(), loop.AppliedRing.Tables.Level) >= FeatureLevels.UnfinishedCommands;
 
     private IEnumerable<Member> Others => replica.Members.Where(member => member.Id != replica.Self.Id);
 
+    /// <summary>The first report waits for no tick, because all callers of the log may be waiting.</summary>
+    public void Follow(GroupOutputs outputs)
+    {
+        if (IsVoting && _own.Slot != loop.Quarantined)
+        {
+            _own = (loop.Quarantined, _ticks);
+            Report(outputs);
+        }
+    }
+
     public void Tick(GroupOutputs outputs)
     {
         _ticks++;
-        if (!IsBusy || _slot != loop.Quarantined)
-        {
-            _reportedAt.Clear();
-            _slot = loop.Quarantined;
-        }
-
-        if (!IsBusy || !replica.Members.Any(member => member.Id == replica.Self.Id))
-        {
-            return;
-        }
-
-        Invariant.Require(_slot > loop.AppliedRing.Applied, $"slot {_slot} is in quarantine, applied {loop.AppliedRing.Applied}");
-        outputs.GroupSends.AddRange(Others.Select(member => (member.Id, (GroupMessage)new SlotReport(_slot, HasApplied: false))));
-        if (!poll.IsPolling && Others.All(HasReportedLately) && SlotView.Of(replica, loop, _slot).Obstacle is null)
-        {
-            poll.Begin(_slot, LogEntryKind.SkipUnfinished, outputs);
-        }
+        _own = loop.Quarantined == Slot.None ? (Slot.None, _ticks) : _own;
+        loop.ExpectsSkip &= _ticks - _own.Tick < QuietTimeouts * options.Paxos.ElectionTimeoutTicks;
+        Report(outputs);
     }
 
     public void Receive(ReplicaId from, SlotReport report, GroupOutputs outputs)
@@ -55,12 +56,37 @@ internal sealed class UnfinishedVote(Replica replica, ApplyLoop loop, SkipPoll p
         {
             outputs.GroupSends.Add((from, report with { HasApplied = true }));
         }
-        else if (report.Slot == _slot)
+        else
         {
-            _reportedAt[from] = _ticks;
+            _reports[from] = (report.Slot, _ticks);
+            BeginIfAllHaveReported(outputs);
         }
     }
 
-    private bool HasReportedLately(Member member) =>
-        _reportedAt.TryGetValue(member.Id, out long tick) && _ticks - tick <= options.Paxos.ElectionTimeoutTicks;
+    private void Report(GroupOutputs outputs)
+    {
+        if (IsVoting && IsMember())
+        {
+            Slot slot = loop.Quarantined;
+            Invariant.Require(slot > loop.AppliedRing.Applied, $"slot {slot} is in quarantine, applied {loop.AppliedRing.Applied}");
+            outputs.GroupSends.AddRange(Others.Select(member => (member.Id, (GroupMessage)new SlotReport(slot, HasApplied: false))));
+            BeginIfAllHaveReported(outputs);
+        }
+    }
+
+    /// <summary>A follower's poll ends with an election, so it leaves the poll to a leader that is still in office.</summary>
+    private void BeginIfAllHaveReported(GroupOutputs outputs)
+    {
+        Slot slot = loop.Quarantined;
+        if (IsVoting && IsMember() && (replica.IsLeader || !loop.ExpectsSkip) && !poll.IsOpen(slot) && Others.All(HasReportedLately)
+            && SlotView.Of(replica, loop, slot).Obstacle is null)
+        {
+            poll.Begin(slot, LogEntryKind.SkipUnfinished, outputs);
+        }
+    }
+
+    private bool IsMember() => replica.Members.Any(member => member.Id == replica.Self.Id);
+
+    private bool HasReportedLately(Member member) => _reports.TryGetValue(member.Id, out (Slot Slot, long Tick) report)
+        && report.Slot == loop.Quarantined && _ticks - report.Tick <= options.Paxos.ElectionTimeoutTicks;
 }

@@ -44,6 +44,9 @@ internal sealed class ApplyGuard(GroupStart start, Slot recovered)
     private bool _isDurable;
     private bool _isAcquitted;
 
+    // The slot that this run has been the first to try, and has quarantined itself.
+    private Slot _undone;
+
     /// <summary>The slot that an earlier run or this one has quarantined, unless another member is known to have survived it.</summary>
     public Slot AccusedSlot => _mark.Attempt == Accused ? _mark.From : start.Mark.Attempt == Accused ? start.Mark.From : Slot.None;
 
@@ -51,7 +54,10 @@ internal sealed class ApplyGuard(GroupStart start, Slot recovered)
     public Slot Quarantined { get; private set; }
 
     /// <summary>Whether no run of this replica has finished the slot in quarantine, and no other member is known to have.</summary>
-    public bool IsQuarantineUnfinished => Quarantined != Slot.None && _mark.Attempt == Accused && Quarantined > start.FinishedThrough;
+    public bool IsQuarantineUnfinished => IsUndone ? _isDurable
+        : Quarantined != Slot.None && _mark.Attempt == Accused && Quarantined > start.FinishedThrough;
+
+    private bool IsUndone => Quarantined != Slot.None && Quarantined == _undone;
 
     /// <summary>Whether a slot must be on this replica's disk before it is applied: the one at which the last run died may still come.</summary>
     public bool AwaitsDisk { get; private set; } = start.IsUnclean;
@@ -59,7 +65,7 @@ internal sealed class ApplyGuard(GroupStart start, Slot recovered)
     /// <summary>Through which slot may be applied now, if <paramref name="next"/> comes next; None while a mark is being written, or if it must not be applied.</summary>
     public Slot Limit(Slot next, SkippedSlots skipped, GroupOutputs outputs)
     {
-        if (!_isActive || (next > recovered && _mark == ApplyMark.None))
+        if ((!_isActive || next > recovered) && _mark == ApplyMark.None)
         {
             return Unbounded;
         }
@@ -93,6 +99,21 @@ internal sealed class ApplyGuard(GroupStart start, Slot recovered)
         Quarantined = mark.Attempt is Accused or Convicted ? next : Slot.None;
         SetMark(mark, outputs);
         return Slot.None;
+    }
+
+    /// <summary>Quarantines a slot that this run has tried and undone, and no earlier run has seen decided.</summary>
+    /// <returns>False while it searches for the cause of an earlier death.</returns>
+    public bool TryQuarantine(Slot slot, GroupOutputs outputs)
+    {
+        if (slot <= recovered || _mark != ApplyMark.None)
+        {
+            return false;
+        }
+
+        Invariant.Require(Quarantined == Slot.None && slot > _undone, $"slot {slot} is undone after {_undone}, quarantined {Quarantined}");
+        Quarantined = _undone = slot;
+        SetMark(new ApplyMark(slot, slot, Accused), outputs);
+        return true;
     }
 
     /// <summary>Another member has applied everything through a slot and lives. Once per quarantine: what spares others may still kill this process.</summary>
@@ -145,6 +166,7 @@ internal sealed class ApplyGuard(GroupStart start, Slot recovered)
 
     private void TryAgain(int attempt, GroupOutputs outputs)
     {
+        Invariant.Require(!IsUndone, $"slot {Quarantined} would run twice in one process");
         Invariant.Require(_mark.From == Quarantined && _mark.To == Quarantined && attempt is 1 or Vouched, $"mark {_mark}, quarantined {Quarantined}");
         Quarantined = Slot.None;
         _mark = _mark with { Attempt = attempt };

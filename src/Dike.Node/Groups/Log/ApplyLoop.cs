@@ -21,6 +21,9 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
     private Slot _taken = appliedLog.Applied;
     private Slot _refutedAt;
 
+    // Why the slot in quarantine was undone in this process, or null. Only a new process can run that slot again.
+    private GroupHaltedException? _undone;
+
     public AppliedLog AppliedLog => appliedLog;
 
     public AppliedRing AppliedRing => appliedLog.Own;
@@ -44,6 +47,12 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
 
     /// <summary>Takes snapshots at the ends of batches; set once, before anything is applied.</summary>
     public IApplySnapshots? Snapshots { get; set; }
+
+    /// <inheritdoc cref="Leadership.HasPassedStart"/>
+    public Func<Slot, bool> HasPassedStart { get; set; } = static _ => false;
+
+    /// <summary>Whether an undone slot is expected to be skipped in a moment, so that callers wait here and nobody is alarmed.</summary>
+    public bool ExpectsSkip { get; set; }
 
     /// <summary>Whether everything that was decided is applied.</summary>
     public bool IsCurrent => _waiting.Count == 0 && StalledReason is null;
@@ -135,7 +144,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
 
             GroupTelemetry? telemetry = appliedLog.Rings.Of(batch).Telemetry;
             long? start = telemetry?.BeginApply();
-            appliedLog.Apply(Gate.Pass(batch), limit < batch.Last ? limit : batch.Last, applied, outputs);
+            Apply(batch, limit < batch.Last ? limit : batch.Last, applied, outputs);
             Gate.Follow();
             telemetry?.EndApply(start);
             if (StalledReason is not null)
@@ -174,6 +183,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
         bool isQuarantined = slot != Slot.None && slot == Quarantined;
         if (isQuarantined)
         {
+            HaltIfUndone(slot);
             guard.Retry(outputs);
         }
 
@@ -181,7 +191,11 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
     }
 
     /// <inheritdoc cref="ApplyGuard.Vouch"/>
-    public void Vouch(Slot through, GroupOutputs outputs) => guard.Vouch(through, outputs);
+    public void Vouch(Slot through, GroupOutputs outputs)
+    {
+        HaltIfUndone(through);
+        guard.Vouch(through, outputs);
+    }
 
     /// <summary>A snapshot stands in the log from now on. Only for a replica that waits for a deploy may it end before what was taken.</summary>
     public void Install(RestoredState state, GroupOutputs outputs)
@@ -199,6 +213,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
         watch.Restored();
         Trace.Forget();
         QuarantineReason = null;
+        (_undone, ExpectsSkip) = (null, false);
     }
 
     /// <summary>This replica has caught up with a leader since it started.</summary>
@@ -231,7 +246,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
         if (!report.IsQuestion)
         {
             // Questions come whenever members meet. The one more try that a quarantined slot gets would be spent right after the start that found it.
-            guard.Vouch(slot, outputs);
+            Vouch(slot, outputs);
         }
         else if (watch.At(slot) is { } own)
         {
@@ -285,6 +300,34 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
         }
     }
 
+    private void Apply(EntryBatch batch, Slot through, List<AppliedCommand> applied, GroupOutputs outputs)
+    {
+        HaltIfUndone(through);
+        try
+        {
+            appliedLog.Apply(Gate.Pass(batch), through, applied, outputs);
+        }
+        catch (GroupHaltedException halt) when (halt.IsUndone && HasPassedStart(appliedLog.Applied))
+        {
+            Invariant.Require(halt.Slot == appliedLog.Applied + 1 && !appliedLog.IsBetweenBatches, $"slot {halt.Slot} is undone in {batch}");
+            if (!guard.TryQuarantine(halt.Slot, outputs))
+            {
+                throw;
+            }
+
+            (_undone, ExpectsSkip) = (halt, true);
+        }
+    }
+
+    /// <summary>The slots through this one are to be applied.</summary>
+    private void HaltIfUndone(Slot through)
+    {
+        if (_undone is { } halt && halt.Slot <= through && !appliedLog.Skipped.Contains(halt.Slot))
+        {
+            throw halt;
+        }
+    }
+
     private bool Admits(EntryBatch batch, GroupOutputs outputs)
     {
         if (Gate.Admits(batch))
@@ -320,14 +363,19 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
         if (guard.Quarantined == Slot.None)
         {
             Slot next = appliedLog.Applied + 1;
-            if (QuarantineReason is not null && appliedLog.Skipped.IsUnfinished(next))
+            if ((QuarantineReason is not null || _undone is not null) && appliedLog.Skipped.IsUnfinished(next))
             {
-                outputs.Unfinished = SlotText.Unfinished(appliedLog.Own, batch, next);
+                outputs.Unfinished = SlotText.Unfinished(appliedLog.Own, batch, next, wasUndone: _undone is not null);
+            }
+
+            if (appliedLog.Skipped.Contains(next))
+            {
+                (_undone, ExpectsSkip) = (null, false);
             }
 
             QuarantineReason = null;
         }
-        else if (QuarantineReason is null)
+        else if (QuarantineReason is null && !ExpectsSkip)
         {
             QuarantineReason = SlotText.Quarantine(appliedLog.Own, batch, guard.Quarantined, guard.IsQuarantineUnfinished);
             outputs.Quarantined = QuarantineReason;

@@ -72,9 +72,10 @@ internal static class SlotText
     }
 
     /// <summary>Names the command that the members have rejected by themselves.</summary>
-    public static string Unfinished(AppliedRing applier, EntryBatch batch, Slot slot) =>
+    public static string Unfinished(AppliedRing applier, EntryBatch batch, Slot slot, bool wasUndone) =>
         $"No replica could finish slot {slot}: {Describe(batch, EntryAt(batch, slot), applier)}. It was rejected with the code "
-        + $"'{SkippedSlots.UnfinishedCode}'. Fix its code or its caller, because each such call restarts the nodes.";
+        + $"'{SkippedSlots.UnfinishedCode}'. Fix its code or its caller, because "
+        + (wasUndone ? "it asks for more memory at once than any replica has." : "each such call restarts the nodes.");
 
     private static Slot? Resumed(LogEntry? entry) =>
         entry is { Kind: LogEntryKind.Leader } own && SystemCommands.Decode(own.Arguments.Span) is ResumeWaiter resume ? new Slot(resume.Slot) : null;

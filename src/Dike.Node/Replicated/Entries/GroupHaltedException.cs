@@ -18,4 +18,7 @@ internal sealed class GroupHaltedException(Slot slot, string reason, Exception? 
 
     /// <summary>Whether it halted between commands because members differ, so that its state can still be compared.</summary>
     public bool HasDiverged { get; init; }
+
+    /// <summary>Whether the slot's command was rolled back whole. The replica may then go on, but only by skipping that slot.</summary>
+    public bool IsUndone { get; init; }
 }

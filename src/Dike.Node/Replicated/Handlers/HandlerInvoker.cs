@@ -21,6 +21,7 @@ internal sealed class HandlerInvoker
     private readonly RecordTable _tables;
     private readonly StateTable _states;
     private readonly ErasureGuard _erasure;
+    private readonly FailedAllocation _allocation;
     private readonly IHandlerNotes? _notes;
     private readonly MachineCallScratch _scratch;
     private readonly SubclassGuard _subclasses;
@@ -57,6 +58,7 @@ internal sealed class HandlerInvoker
         _tables = tables;
         _states = tables.States;
         _erasure = erasure;
+        _allocation = log.Allocation;
         _notes = notes;
         _subclasses = new SubclassGuard(_type);
         _makeContext = MakeContext;
@@ -370,7 +372,7 @@ internal sealed class HandlerInvoker
         {
             return new CommandOutcome(StoredResult.Rejected(slot, refusal.Code, refusal.Message));
         }
-        catch (Exception exception) when (!HandlerFailure.IsOfTheProcess(exception))
+        catch (Exception exception) when (!HandlerFailure.IsOfTheProcess(exception) || _allocation.TryNote(exception, _type))
         {
             // The handler's exception is a result like any other: decided, equal on all replicas, and rolled back.
             // What is thrown before the arguments are decoded is the sender's mistake.

@@ -31,6 +31,9 @@ internal sealed class IndexReader
 
     public IndexDefinition Definition { get; }
 
+    /// <summary>That of the member which has a value for each item, or null.</summary>
+    public IndexPath? ItemPath => Definition.Collection < 0 ? null : _paths[Definition.Collection];
+
     /// <summary>Whether it is kept only while a peer runs another build. No snapshot saves such an index.</summary>
     public bool IsOfPeer { get; }
 
@@ -40,7 +43,8 @@ internal sealed class IndexReader
     /// <summary>
     /// For an index without a collection. Empty for a key that has no packed state. Valid until <paramref name="output"/> is used again.
     /// </summary>
-    public ReadOnlySpan<byte> EntryOf(string key, ReadOnlySpan<byte> state, ArrayBufferWriter<byte> output)
+    /// <remarks>With <paramref name="sizes"/>, the state leaves out the items of the collections that are counted there.</remarks>
+    public ReadOnlySpan<byte> EntryOf(string key, ReadOnlySpan<byte> state, ArrayBufferWriter<byte> output, Dictionary<string, int>? sizes = null)
     {
         output.ResetWrittenCount();
         if (state.IsEmpty)
@@ -55,7 +59,7 @@ internal sealed class IndexReader
 
         try
         {
-            Write(0, _paths.Length, state, output);
+            Write(0, _paths.Length, state, sizes, output);
         }
         catch (MigrationException)
         {
@@ -69,7 +73,8 @@ internal sealed class IndexReader
     }
 
     /// <summary>For the index of a collection: one for each distinct item. None for a key that has no packed state.</summary>
-    public KeyEntries EntriesOf(string key, ReadOnlySpan<byte> state)
+    /// <remarks>With <paramref name="sizes"/>, the state leaves out the items of the collections that are counted there.</remarks>
+    public KeyEntries EntriesOf(string key, ReadOnlySpan<byte> state, Dictionary<string, int>? sizes = null)
     {
         if (state.IsEmpty)
         {
@@ -81,9 +86,9 @@ internal sealed class IndexReader
         var items = new KeyEntries.Builder();
         try
         {
-            Write(0, collection, state, others);
+            Write(0, collection, state, sizes, others);
             int head = others.WrittenCount;
-            Write(collection + 1, _paths.Length, state, others);
+            Write(collection + 1, _paths.Length, state, sizes, others);
             _paths[collection].Visit(
                 state[1..], (Items: items, Member: Definition.Members[collection]), static (stored, to) => to.Items.Add(to.Member, stored));
             return items.Build(others.WrittenSpan[..head], others.WrittenSpan[head..], key);
@@ -131,14 +136,21 @@ internal sealed class IndexReader
         return $"{type.Type} {type.Form}({parts};{Describe(type.Members, seen)};{Describe(type.Cases, seen)})";
     }
 
-    private void Write(int first, int end, ReadOnlySpan<byte> state, ArrayBufferWriter<byte> output)
+    private void Write(int first, int end, ReadOnlySpan<byte> state, Dictionary<string, int>? sizes, ArrayBufferWriter<byte> output)
     {
         for (int member = first; member < end; member++)
         {
-            _paths[member].Visit(
-                state[1..],
-                (Output: output, Member: Definition.Members[member]),
-                static (stored, to) => IndexEncoding.WriteValue(to.Output, to.Member, stored));
+            if (sizes is not null && sizes.TryGetValue(_paths[member].Root, out int size))
+            {
+                _paths[member].VisitCount(size, (output, Definition.Members[member]), Encode);
+            }
+            else
+            {
+                _paths[member].Visit(state[1..], (output, Definition.Members[member]), Encode);
+            }
         }
+
+        static void Encode(ReadOnlySpan<byte> stored, (ArrayBufferWriter<byte> Output, IndexMember Member) to) =>
+            IndexEncoding.WriteValue(to.Output, to.Member, stored);
     }
 }

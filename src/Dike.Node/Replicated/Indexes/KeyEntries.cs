@@ -139,6 +139,9 @@ internal readonly struct KeyEntries
             _items.Add(new Gathered(start, (ushort)length, length + spelling.Length));
         }
 
+        /// <summary>The other values are those of <paramref name="like"/>.</summary>
+        public KeyEntries Build(KeyEntries like, string key) => Build(like.Head, like.Tail[..like.Sizes.KeyInTail], key);
+
         /// <param name="head">The encoded values before the item.</param>
         /// <param name="after">Those after it.</param>
         /// <param name="key">The key.</param>

@@ -175,23 +175,30 @@ internal sealed class AppliedLog : LogProgress
         LogEntry[] entries = ArrayPool<LogEntry>.Shared.Rent(Math.Min(batch.Count, batch.Payload.Length));
         LogBatch decoded = BatchCodec.DecodeDecided(batch, entries, ring?.States.Live);
         LogTime = Math.Max(LogTime, decoded.Header.LogTime);
-        if (ring is null or { IsAway: true })
+        int first = applied.Count;
+        try
         {
-            PassWithoutRing(through);
+            if (ring is null or { IsAway: true })
+            {
+                PassWithoutRing(through);
+            }
+            else
+            {
+                ApplyEntries(ring, batch, decoded, through, applied, group == 0 ? outputs : outputs.Of(group));
+            }
         }
-        else
+        finally
         {
-            int first = applied.Count;
-            ApplyEntries(ring, batch, decoded, through, applied, group == 0 ? outputs : outputs.Of(group));
+            // The log may go on after an entry that was undone.
             for (int index = first; group != 0 && index < applied.Count; index++)
             {
                 applied[index] = applied[index].Group == 0 ? applied[index] with { Group = group } : applied[index];
             }
-        }
 
-        _current.End();
-        Array.Clear(entries, 0, batch.Count);
-        ArrayPool<LogEntry>.Shared.Return(entries);
+            _current.End();
+            Array.Clear(entries, 0, batch.Count);
+            ArrayPool<LogEntry>.Shared.Return(entries);
+        }
     }
 
     /// <summary>The ring has left since the batch was proposed. Its callers have no session here any more, and retry where it is now.</summary>

@@ -12,11 +12,16 @@ internal sealed class IndexFilters
 {
     private const int WorkOfItem = 2;
 
+    /// <summary>A larger state is read only if the filter has too many entries to search for its key.</summary>
+    private const int LargeStateBytes = 16 << 10;
+    private const int StateBytesPerEntry = 256;
+
     private readonly IndexTable _indexes;
     private readonly Filter[] _filters;
     private readonly IEnumerator<int> _preparation;
     private readonly ArrayBufferWriter<byte> _entry = new();
     private long _credit;
+    private long _readBytes;
 
     // The filter whose keys are all listed, or null.
     private Filter? _listed;
@@ -69,10 +74,54 @@ internal sealed class IndexFilters
         }
     }
 
+    /// <summary>The bytes of the large states that tests have read since the last call.</summary>
+    public long TakeReadBytes()
+    {
+        long bytes = _readBytes;
+        _readBytes = 0;
+        return bytes;
+    }
+
+    /// <returns>Whether the key is among the filter's entries; null if it has more than so many, and the key is not among the first.</returns>
+    private static bool? Search(Filter filter, string key, int most, ref long work)
+    {
+        foreach (IndexMatch match in filter.Ranges.Read(filter.Range))
+        {
+            work += IndexMatches.WorkOfEntryIn(filter.Index.Entries);
+            if (IndexEncoding.KeyOf(match.Entry.Span) == key)
+            {
+                return true;
+            }
+
+            if (--most == 0)
+            {
+                return null;
+            }
+        }
+
+        return false;
+    }
+
     private bool HasEntry(Filter filter, string key, ref long work)
     {
+        if (filter.Index.Followed.TryGetValue(key, out IndexEntries? own))
+        {
+            return new IndexRanges(own, filter.Range.Selection).Read(filter.Range).Any();
+        }
+
         IndexReader reader = filter.Index.Reader;
         ReadOnlySpan<byte> state = _indexes.StateOf(key);
+        if (state.Length > LargeStateBytes)
+        {
+            if (Search(filter, key, state.Length / StateBytesPerEntry, ref work) is { } isFound)
+            {
+                return isFound;
+            }
+
+            state = _indexes.StateOf(key);
+            _readBytes += state.Length;
+        }
+
         work += IndexMatches.WorkOf(state.Length);
         if (reader.Definition.Collection < 0)
         {

@@ -42,6 +42,9 @@ internal sealed class IndexMatches(LocalIndex index, IndexRange range, RecordTab
     public IEnumerable<IndexMatch> Read(IndexRange left, bool isPage = false) =>
         _filters is { Narrowed: null } ? ReadUntilNarrowed(left, _filters, isPage) : Ranges.Read(left);
 
+    /// <inheritdoc cref="IndexFilters.TakeReadBytes"/>
+    public long TakeFilteredBytes() => _filters?.TakeReadBytes() ?? 0;
+
     /// <summary>Gives the next part of the answer its own allowance.</summary>
     public void Rest() => _work = 0;
 

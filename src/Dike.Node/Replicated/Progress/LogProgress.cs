@@ -33,6 +33,8 @@ internal abstract class LogProgress(SnapshotSchedule schedule, LogConfiguration 
     /// </summary>
     public SkippedSlots Skipped { get; } = new();
 
+    public FailedAllocation Allocation { get; } = new();
+
     /// <summary>
     /// This replica has proposed no entry up to this slot. An earlier replica of this process may have, before the group moved away and back.
     /// </summary>

@@ -72,7 +72,7 @@ internal sealed class SkippedSlots
     {
         Invariant.Require(Contains(slot), $"slot {slot} is not skipped");
         (string code, string reason) = IsUnfinished(slot)
-            ? (UnfinishedCode, "crashed every replica, or ran without end, so they have rejected it")
+            ? (UnfinishedCode, "ran out of memory, crashed or ran without end on every replica, so they have rejected it")
             : (Code, "could not be applied and was skipped by an operator");
         return new(StoredResult.Rejected(slot, code, $"The command at slot {slot} {reason}; the state is as it was before it."), null, null);
     }

@@ -175,6 +175,8 @@ internal sealed class CommandApplier(AppliedRing applier, CommandRunner runner, 
         else if (applier.Skipped.Contains(at.Slot))
         {
             runner.Points.Pass(at.Slot);
+            runner.Handler.DropLog();
+            JoinAllRings(entry, at);
             outcome = applier.TransactionRunner.Skip(entry, at.Slot);
         }
         else if (entry.Method == TransactionPart.Tag)
@@ -191,13 +193,17 @@ internal sealed class CommandApplier(AppliedRing applier, CommandRunner runner, 
         else if (Contract.FindProcedure(entry.Method) is not null)
         {
             runner.Points.Pass(at.Slot);
+            WatchAllocations(held);
             outcome = new(Procedures.Run(entry, held, context));
+            applier.Log.Allocation.EndWatch(outcome.Result, Contract, entry, at.Slot);
             hasRun = outcome.Result.Status != CallStatus.Waiting;
         }
         else
         {
             Rules.BeforeCommand(entry, held, context);
+            WatchAllocations(held);
             outcome = runner.Run(entry, held, at, out UnclaimedRun? unclaimed);
+            applier.Log.Allocation.EndWatch(outcome.Result, Contract, entry, at.Slot);
             hasRun = Rules.AfterCommand(entry, held, unclaimed, context, ref outcome);
         }
 
@@ -209,6 +215,29 @@ internal sealed class CommandApplier(AppliedRing applier, CommandRunner runner, 
         }
 
         return result;
+    }
+
+    /// <summary>A timer, message or waiter has left its table before it runs, so its entry cannot be taken back.</summary>
+    private void WatchAllocations(HeldCommand? held)
+    {
+        if (held is null && _tables.Level >= FeatureLevels.UnfinishedCommands)
+        {
+            applier.Log.Allocation.Watch();
+        }
+    }
+
+    /// <summary>Some replicas may have begun a skipped procedure, and a rollback leaves the rings that it has reached in its batch.</summary>
+    private void JoinAllRings(in LogEntry entry, in ApplyContext at)
+    {
+        if (_tables.Level < FeatureLevels.UnfinishedCommands || Contract.FindProcedure(entry.Method) is null)
+        {
+            return;
+        }
+
+        foreach (AppliedRing ring in applier.Rings.Hosted.Where(ring => ring != applier && !ring.IsClosed))
+        {
+            ring.Join(at);
+        }
     }
 
     /// <summary>A skip of a local delivery's slot is for the message that it runs.</summary>

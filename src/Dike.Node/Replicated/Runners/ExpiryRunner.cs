@@ -35,6 +35,8 @@ internal static class ExpiryRunner
             return;
         }
 
+        applier.Log.Allocation.LastExpiry = slot;
+
         // The slot's own commands count their steps from 0, and must draw other ids and random numbers.
         var id = new CommandId(0, (ulong)applier.Description.Group.Value, (ulong)slot.Value);
         if (applier.TransactionRunner.TryRunAlone(expiry.LastStepOf(key), -1 - ordinal, id, holder, context))

@@ -25,6 +25,8 @@ internal sealed class IndexTable(MachineType type, StateTable states, PackedStat
     /// <summary>Whether snapshots keep the indexes. Release 0.3 could not open such a store, and may return below that feature level.</summary>
     public bool MaySave { get; set; }
 
+    public FollowedKeys Followed => field ??= new(type, states, this);
+
     public IEnumerable<LocalIndex> Open => _indexes.OfType<LocalIndex>();
 
     public bool IsAnyOpen => Array.Exists(_indexes, static index => index is not null);
@@ -158,7 +160,10 @@ internal sealed class IndexTable(MachineType type, StateTable states, PackedStat
     /// <summary>Apply waits for this index, so nothing puts it off.</summary>
     public void BuildNeededSlice(int position) => OpenAt(position).BuildSlice(packed, type.IndexSliceKeys);
 
-    /// <summary>Brings the indexes up to the live machines. Call it only between entries, or between steps that run in place.</summary>
+    /// <summary>
+    /// Brings the indexes up to the live machines, except for the <see cref="Followed"/> keys. Call it only between entries, or between steps
+    /// that run in place.
+    /// </summary>
     /// <returns>The key that cannot be exported, or null.</returns>
     public (string Key, Exception Error)? PackChanged()
     {
@@ -170,7 +175,7 @@ internal sealed class IndexTable(MachineType type, StateTable states, PackedStat
         _changed ??= new(states.Live.Keys(onlyDirty: true), StringComparer.Ordinal);
         foreach (string key in _changed.Order(StringComparer.Ordinal))
         {
-            if (!states.TryCapture(key, out _, out Exception? error))
+            if (!Followed.Contains(key) && !states.TryCapture(key, out _, out Exception? error))
             {
                 return (key, error);
             }
@@ -202,6 +207,7 @@ internal sealed class IndexTable(MachineType type, StateTable states, PackedStat
     public void Discard()
     {
         _changed = null;
+        Followed.Lose();
         foreach (ref LocalIndex? index in _indexes.AsSpan())
         {
             IndexEntries? entries = index?.Entries;

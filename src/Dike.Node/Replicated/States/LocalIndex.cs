@@ -25,17 +25,29 @@ internal sealed class LocalIndex(IndexReader reader, IndexEntries entries)
     /// <summary>The keys that the build has read.</summary>
     public int KeysRead { get; private set; }
 
+    /// <summary>The keys whose entries are <see cref="FollowedEntries"/> for now, each with a copy of those entries alone.</summary>
+    public Dictionary<string, IndexEntries> Followed => field ??= new(StringComparer.Ordinal);
+
     /// <summary>Follows a change of a key's packed state. Empty bytes stand for none.</summary>
     public void Update(string key, ReadOnlySpan<byte> former, ReadOnlySpan<byte> state, IOrderedMap? frozen = null)
     {
-        if (reader.Definition.Collection >= 0)
+        if (Followed.ContainsKey(key))
+        {
+            Invariant.Require(frozen is null, $"a snapshot still needs the key '{key}', which a look-up has packed");
+        }
+        else if (reader.Definition.Collection >= 0)
         {
             UpdateItems(reader.EntriesOf(key, former), reader.EntriesOf(key, state), frozen);
-            return;
         }
+        else
+        {
+            UpdateEntry(reader.EntryOf(key, former, _former), reader.EntryOf(key, state, _current), frozen);
+        }
+    }
 
-        ReadOnlySpan<byte> removed = reader.EntryOf(key, former, _former);
-        ReadOnlySpan<byte> added = reader.EntryOf(key, state, _current);
+    /// <summary>For an index without a collection.</summary>
+    public void UpdateEntry(ReadOnlySpan<byte> removed, ReadOnlySpan<byte> added, IOrderedMap? frozen = null)
+    {
         if (!removed.SequenceEqual(added))
         {
             Remove(removed, frozen);
@@ -80,7 +92,7 @@ internal sealed class LocalIndex(IndexReader reader, IndexEntries entries)
     }
 
     /// <summary>It assembles one entry at a time, because all of them together can be far larger than the state.</summary>
-    private void UpdateItems(KeyEntries former, KeyEntries current, IOrderedMap? frozen)
+    public void UpdateItems(KeyEntries former, KeyEntries current, IOrderedMap? frozen = null)
     {
         if (former.IsSame(current))
         {
@@ -111,7 +123,7 @@ internal sealed class LocalIndex(IndexReader reader, IndexEntries entries)
         }
     }
 
-    private void Remove(ReadOnlySpan<byte> entry, IOrderedMap? frozen)
+    public void Remove(ReadOnlySpan<byte> entry, IOrderedMap? frozen = null)
     {
         bool wasPresent = entries.Set(entry, isPresent: false, frozen);
         Invariant.Require(wasPresent || !IsBuilt, $"a built index lacks the entry of a key that changes");

@@ -63,7 +63,8 @@ internal struct PastCommands()
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Enter(in BatchStretch stretch, bool areLinked)
     {
-        Invariant.Require(stretch.First > _latest, $"slot {stretch.First} after {_latest}");
+        // A slot whose command was undone is entered again, for its skip.
+        Invariant.Require(stretch.First >= _latest, $"slot {stretch.First} after {_latest}");
         if (_count == 0 || _count == _stretches.Length)
         {
             BeginOrGrow(stretch.First);

@@ -5,6 +5,9 @@ internal interface IChange
 {
     /// <summary>Undoes the write, or redoes it if it is undone.</summary>
     void Swap();
+
+    /// <summary>Lists the side that it holds.</summary>
+    void List(List<WrittenValue> values, bool isAdded);
 }
 
 /// <summary>A collection that has given mutable values to the running command, or taken some from it.</summary>
@@ -42,10 +45,20 @@ internal sealed class ChangeLog
     /// <summary>Whether every value that a command stored has been checked or rolled back.</summary>
     public bool IsSettled => _borrowed.Count == 0;
 
+    /// <summary>Whether an exception has interrupted the last write, so that an undo may miss a part of it.</summary>
+    public bool IsTorn { get; private set; }
+
+    /// <summary>Takes both sides of each write, unless it is null.</summary>
+    public List<WrittenValue>? Written { get; set; }
+
     public void Apply(IChange change)
     {
+        IsTorn = true;
+        List(change, isAdded: true);
         change.Swap();
         _changes.Add(change);
+        List(change, isAdded: false);
+        IsTorn = false;
     }
 
     public void Enlist(IBorrowedValues collection) => _borrowed.Add(collection);
@@ -75,8 +88,17 @@ internal sealed class ChangeLog
     public void Clear()
     {
         Release();
+        IsTorn = false;
         _changes.Clear();
         _changes.Capacity = Math.Min(_changes.Capacity, KeptCapacity);
+    }
+
+    private void List(IChange change, bool isAdded)
+    {
+        if (Written is not null)
+        {
+            change.List(Written, isAdded);
+        }
     }
 
     private void Release()

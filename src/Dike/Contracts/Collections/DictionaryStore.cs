@@ -83,6 +83,12 @@ internal sealed class DictionaryStore<TKey, TValue>(int capacity, IEqualityCompa
 
     protected override int LengthOfValue(KeyValuePair<TKey, TValue> entry) => _codec!.LengthOf(entry.Value);
 
+    protected override void List(KeyValuePair<TKey, TValue> entry, List<WrittenValue> values, bool isAdded)
+    {
+        base.List(entry, values, isAdded);
+        values.Add(_codec!.Written(entry.Value, 1, isAdded));
+    }
+
     private void Borrow(TKey key, ChangeLog log)
     {
         if (_borrowed is null)

@@ -88,6 +88,8 @@ internal class KeyedStore<TKey, TEntry>(HashSet<TEntry> entries, Func<TEntry, TK
 
     protected virtual int LengthOfValue(TEntry entry) => 0;
 
+    protected virtual void List(TEntry entry, List<WrittenValue> values, bool isAdded) => values.Add(KeyCodec!.Written(keyOf(entry), 0, isAdded));
+
     protected void Write(TEntry entry, bool isPresent, ChangeLog? log)
     {
         if (log is null)
@@ -144,5 +146,13 @@ internal class KeyedStore<TKey, TEntry>(HashSet<TEntry> entries, Func<TEntry, TK
     private sealed class Change(KeyedStore<TKey, TEntry> store, TEntry entry, bool isPresent) : IChange
     {
         public void Swap() => (entry, isPresent) = store.Exchange(entry, isPresent);
+
+        public void List(List<WrittenValue> values, bool isAdded)
+        {
+            if (isPresent)
+            {
+                store.List(entry, values, isAdded);
+            }
+        }
     }
 }

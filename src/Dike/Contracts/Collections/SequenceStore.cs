@@ -207,5 +207,7 @@ internal sealed class SequenceStore<T>(int capacity) : IBorrowedValues
             store.Replace(index, removed, added);
             (removed, added) = (added.Length, old);
         }
+
+        public void List(List<WrittenValue> values, bool isAdded) => values.AddRange(added.Select(item => store.Codec!.Written(item, 0, isAdded)));
     }
 }

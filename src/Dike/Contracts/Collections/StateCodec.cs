@@ -25,6 +25,8 @@ public sealed class StateCodec<T>(string member, Encode<T> encode, Decode<T> dec
 
     internal T Copy(T value) => Read(BytesOf(value));
 
+    internal WrittenValue Written(T value, int part, bool isAdded) => new(member, part, isAdded, () => BytesOf(value));
+
     /// <summary>Throws unless a snapshot can hold the value.</summary>
     internal void Check(T value)
     {

@@ -57,6 +57,8 @@ public sealed class StateDictionary<TKey, TValue> : IDictionary<TKey, TValue>, I
 
     bool ICollection<KeyValuePair<TKey, TValue>>.IsReadOnly => false;
 
+    string IStateCollection.Member => Store.KeyCodec!.Member;
+
     internal DictionaryStore<TKey, TValue> Store { get; set; }
 
     /// <inheritdoc cref="Dictionary{TKey, TValue}.this[TKey]"/>

@@ -22,6 +22,8 @@ public sealed class StateList<T> : IList<T>, IReadOnlyList<T>, IStateCollection
 
     bool ICollection<T>.IsReadOnly => false;
 
+    string IStateCollection.Member => Store.Codec!.Member;
+
     internal SequenceStore<T> Store { get; set; }
 
     /// <inheritdoc cref="List{T}.this[int]"/>

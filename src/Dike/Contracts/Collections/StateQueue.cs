@@ -24,6 +24,8 @@ public sealed class StateQueue<T> : IReadOnlyCollection<T>, IStateCollection
     /// <inheritdoc/>
     public int Count => Store.Count;
 
+    string IStateCollection.Member => Store.Codec!.Member;
+
     internal SequenceStore<T> Store { get; set; }
 
     /// <inheritdoc cref="Queue{T}.Enqueue"/>

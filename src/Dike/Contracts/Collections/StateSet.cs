@@ -38,6 +38,8 @@ public sealed class StateSet<T> : ISet<T>, IReadOnlySet<T>, IStateCollection
 
     bool ICollection<T>.IsReadOnly => false;
 
+    string IStateCollection.Member => Store.KeyCodec!.Member;
+
     internal KeyedStore<T, T> Store { get; set; }
 
     /// <inheritdoc/>

@@ -24,6 +24,7 @@ internal sealed class IndexPath
         _stored = new LayoutReader(stored, declaring).State();
         _planner = stored == declaring ? null : new ConversionPlanner(stored, declaring) { IsLenient = true };
         _site = new Site(member.Path, "");
+        Root = member.Name.Split('.')[0];
         Type = _planner is null ? _stored : new LayoutReader(declaring, stored).State();
         foreach (string name in member.Path.Split('.'))
         {
@@ -40,6 +41,9 @@ internal sealed class IndexPath
 
     public IReadOnlyList<IndexStep> Steps => _steps;
 
+    /// <summary>The member of the state in which it begins.</summary>
+    public string Root { get; }
+
     /// <summary>The scalar or enum, as the declaring build has it.</summary>
     public Layout Type { get; private set; }
 
@@ -50,6 +54,23 @@ internal sealed class IndexPath
     /// <exception cref="MigrationException">The bytes do not have the layout, or a value does not fit the declaring build's type.</exception>
     public void Visit<TContext>(ReadOnlySpan<byte> state, TContext context, Action<ReadOnlySpan<byte>, TContext> take) =>
         Visit(0, state, context, take);
+
+    /// <summary>As <see cref="Visit{TContext}(ReadOnlySpan{byte}, TContext, Action{ReadOnlySpan{byte}, TContext})"/>, for its root's count.</summary>
+    public void VisitCount<TContext>(int count, TContext context, Action<ReadOnlySpan<byte>, TContext> take)
+    {
+        Span<byte> stored = stackalloc byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32LittleEndian(stored, count);
+        Visit(1, stored, context, take);
+    }
+
+    /// <summary>For a path through the items of its root. It passes what one write has added or removed, unless that is no part of it.</summary>
+    public void VisitWritten<TContext>(WrittenValue value, TContext context, Action<ReadOnlySpan<byte>, TContext> take)
+    {
+        if (value.Member == Root && value.Part == _steps[1].Position)
+        {
+            VisitItem(1, value.Export(), context, take);
+        }
+    }
 
     private static bool IsNull(Layout type, ref ReadOnlySpan<byte> value)
     {
@@ -106,20 +127,23 @@ internal sealed class IndexPath
             {
                 ReadOnlySpan<byte> value = items[..step.Owner.Parts[part].Measure(items)];
                 items = items[value.Length..];
-                if (part != step.Position)
+                if (part == step.Position)
                 {
-                    continue;
-                }
-
-                if (IsNull(step.Type, ref value))
-                {
-                    take([], context);
-                }
-                else
-                {
-                    Visit(at + 1, value, context, take);
+                    VisitItem(at, value, context, take);
                 }
             }
+        }
+    }
+
+    private void VisitItem<TContext>(int at, ReadOnlySpan<byte> item, TContext context, Action<ReadOnlySpan<byte>, TContext> take)
+    {
+        if (IsNull(_steps[at].Type, ref item))
+        {
+            take([], context);
+        }
+        else
+        {
+            Visit(at + 1, item, context, take);
         }
     }
 

@@ -51,7 +51,7 @@ internal sealed class CrashWorkload(int seed) : Workload(seed)
             await PauseAsync(run, 1500).ConfigureAwait(true);
             await run.Client.Trap(Key, Patient).EnterAsync(-entry, "").ConfigureAwait(true);
             _acknowledged.Add(-entry);
-            string fuse = $"{Seed} {SharesLog} {entry}";
+            string fuse = $"{Seed} {SharesLog} {entry}{(run.Random.Next(2) == 0 ? TrapFuses.AtOnce : "")}";
             (int passes, int blows) = (run.Random.Next(3), run.Random.Next(2) == 0 ? int.MaxValue : run.Random.Next(1, 8));
             TrapFuses.Set(fuse, passes, blows);
             Task call = EnterAsync(run, entry, fuse, canSucceed: passes > 0 || blows < int.MaxValue);
@@ -105,7 +105,8 @@ internal sealed class CrashWorkload(int seed) : Workload(seed)
     {
         try
         {
-            await run.Client.Trap(Key, Patient).EnterAsync(entry, fuse).ConfigureAwait(true);
+            ITrap trap = run.Client.Trap(Key, Patient);
+            await (run.Random.Next(2) == 0 ? trap.EnterAsync(entry, fuse) : trap.EnterFirstAsync(Key, entry, fuse)).ConfigureAwait(true);
             run.Require(canSucceed, $"Entry {entry} has succeeded, although no replica can run it.");
             _acknowledged.Add(entry);
         }

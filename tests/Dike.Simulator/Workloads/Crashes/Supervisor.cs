@@ -35,7 +35,7 @@ internal sealed class Supervisor(VirtualCluster cluster) : FaultSource(cluster)
     private bool HasCrashed(VirtualNode node)
     {
         Exception? halt = node.Shard?.Groups.All.Select(host => host.HaltedBy).FirstOrDefault(error => error is not null);
-        if (halt is not (null or GroupHaltedException { InnerException: InsufficientMemoryException }))
+        if (halt is not (null or GroupHaltedException { InnerException: OutOfMemoryException }))
         {
             Cluster.Fail($"A replica of {node.Name} has halted: {halt}");
         }

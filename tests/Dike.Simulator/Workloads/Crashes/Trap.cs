@@ -15,6 +15,14 @@ internal sealed partial class Trap
         _entries.Add(entry);
     }
 
+    /// <summary>Its step has succeeded when it runs out of memory.</summary>
+    [Procedure]
+    private static void EnterFirst(string key, int entry, string fuse, ProcedureContext call)
+    {
+        call.Trap(key).Enter(entry, "");
+        TrapFuses.Pass(fuse);
+    }
+
     [Query]
     public int[] Entries() => [.. _entries];
 }
@@ -22,6 +30,9 @@ internal sealed partial class Trap
 /// <summary>Stands for the memory of the nodes, which differs from one run of a command to the next.</summary>
 internal static class TrapFuses
 {
+    /// <summary>Ends the name of a fuse that fails as one large allocation does, which a replica can undo.</summary>
+    public const string AtOnce = " at once";
+
     private static readonly ConcurrentDictionary<string, (int Passes, int Blows)> Left = new();
 
     /// <summary>So many runs succeed, then so many fail, and all later ones succeed.</summary>
@@ -39,7 +50,9 @@ internal static class TrapFuses
         Left[fuse] = left.Passes > 0 ? (left.Passes - 1, left.Blows) : (0, Math.Max(0, left.Blows - 1));
         if (left is { Passes: 0, Blows: > 0 })
         {
-            throw new InsufficientMemoryException();
+#pragma warning disable CA2201 // It stands for the runtime.
+            throw fuse.EndsWith(AtOnce, StringComparison.Ordinal) ? new OutOfMemoryException() : new InsufficientMemoryException();
+#pragma warning restore CA2201
         }
     }
 }

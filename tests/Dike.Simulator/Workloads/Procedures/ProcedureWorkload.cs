@@ -36,13 +36,16 @@ internal sealed class ProcedureWorkload(int seed) : Workload(seed)
         .AddRing<Scroll>(InOneLog)
         .AddRing<Album>(InOneLog)
         .AddRing<Visitor>(InOneLog)
+        .AddRing<Hamper>(InOneLog)
+        .AddRing<Packer>(InOneLog)
         .AddUniqueValues(InOneLog);
 
-    protected override Task CallAsync(SimulationContext run) => run.Random.Next(13) switch
+    protected override Task CallAsync(SimulationContext run) => run.Random.Next(14) switch
     {
         0 or 1 => MeasureAsync(run),
         2 => RetitleAsync(run),
         3 => EraseVisitorAsync(run),
+        4 => PackAsync(run),
         _ => PostAsync(run),
     };
 
@@ -71,6 +74,7 @@ internal sealed class ProcedureWorkload(int seed) : Workload(seed)
         LedgerPost? lost = _postponed.Find(post => !ledgers[post.Keys[0]].Contains(post.Entry));
         run.Require(lost is null, $"The timer or message of procedure {lost?.Entry} has not run it.");
         await RetryAsync(run, _ => run.Client.Clerk("check").MeasureAsync(NearKeys, checks: true)).ConfigureAwait(true);
+        await RetryAsync(run, _ => run.Client.Packer("check").InspectAsync()).ConfigureAwait(true);
         foreach (string visitor in _erased)
         {
             int greetings = await RetryAsync(run, _ => run.Client.Visitor(visitor).GreetingsAsync()).ConfigureAwait(true);
@@ -144,7 +148,7 @@ internal sealed class ProcedureWorkload(int seed) : Workload(seed)
         {
             bool isExpected = error switch
             {
-                CommandRejectedException rejected => rejected.RejectionCode is LedgerBase.RejectionCode or DikeUniqueValue.TakenCode,
+                CommandRejectedException { RejectionCode: var code } => code is LedgerBase.RejectionCode or DikeUniqueValue.TakenCode or Packer.UndoneCode,
                 CommandFailedException => mayThrow,
                 _ => error is not ContractMismatchException,
             };
@@ -171,6 +175,9 @@ internal sealed class ProcedureWorkload(int seed) : Workload(seed)
             }),
         });
     }
+
+    private static Task<DikeException?> PackAsync(SimulationContext run) =>
+        TryAsync(run, () => run.Client.Packer("packer").PackAsync(Packer.Draw(run.Random.Next, 10), isUndone: run.Random.Next(4) == 0));
 
     private Task<DikeException?> EraseVisitorAsync(SimulationContext run) => TryAsync(run, async () =>
     {

@@ -27,8 +27,8 @@ internal sealed class ProcedureBudget(StepRunner steps)
     /// <summary>About what a timer, message, effect or event takes besides its arguments.</summary>
     private const int BytesPerOutput = 256;
 
-    /// <summary>The entries of an index on a collection take several times the bytes of its items.</summary>
-    private const int WorkPerIndexedByte = 8;
+    /// <summary>A filter only reads a state, which is cheaper than to export and index it.</summary>
+    private const int FilteredBytesPerWork = 4;
 
     private long _bytes;
     private bool _countsAll;
@@ -77,16 +77,24 @@ internal sealed class ProcedureBudget(StepRunner steps)
     }
 
     /// <returns>False if the steps have stopped.</returns>
-    public bool TryChargeLookUp(RingSteps ring, IndexDefinition index)
+    public bool TryChargeLookUp(RingSteps ring, IndexDefinition index) => TryChargeWork(
+        _countsAll ? ring.Costs.NoteLookUp(index) : 0,
+        "have its look-ups index 64 MiB of keys that it changes again and again",
+        "Move the look-up out of the loop, or keep the items in a state collection.");
+
+    /// <param name="bytes">Those of the large states that the filters of a look-up have read.</param>
+    /// <returns>False if the steps have stopped.</returns>
+    public bool TryChargeFilters(long bytes) => TryChargeWork(
+        _countsAll ? bytes / FilteredBytesPerWork : 0,
+        "have the filters of its look-ups read 256 MiB of large keys",
+        "Narrow the look-up after And, or declare one index for both conditions.");
+
+    private bool TryChargeWork(long bytes, string limit, string advice)
     {
-        long packed = ring.Costs.NoteLookUp();
-        if (_countsAll && packed > 0)
+        _bytes += bytes;
+        if (bytes > 0 && CountBytes() > MostBytes)
         {
-            _bytes += index.Collection >= 0 ? packed * WorkPerIndexedByte : packed;
-            if (CountBytes() > MostBytes)
-            {
-                Refuse("have its look-ups index 64 MiB of keys that it changes again and again", "Move the look-up out of the loop.");
-            }
+            Refuse(limit, advice);
         }
 
         return !steps.HasStopped;

@@ -206,7 +206,13 @@ internal sealed class ProcedureHost(AppliedRing applier, StepRunner steps, IHand
                 break;
             }
 
-            if (!matches.Holds(match, range))
+            bool holds = matches.Holds(match, range);
+            if (!_budget.TryChargeFilters(matches.TakeFilteredBytes()))
+            {
+                break;
+            }
+
+            if (!holds)
             {
                 continue;
             }

@@ -31,6 +31,11 @@ internal static class ProcedureIndexes
         }
 
         LocalIndex index = indexes.Built(range);
+        if (!steps.IsReading)
+        {
+            indexes.Followed.CatchUp(index);
+        }
+
         if ((indexes.PackChanged()?.Key ?? index.FindUnreadable()) is { } key)
         {
             steps.Refuse(StoredResult.Failed(steps.Slot, new InvalidOperationException(

@@ -167,7 +167,7 @@ internal sealed class ProcedureRunner
             _applier.Type.InvokeProcedure(ref call);
             result = ResultOfReply(slot);
         }
-        catch (Exception error) when (!HandlerFailure.IsOfTheProcess(error))
+        catch (Exception error) when (!HandlerFailure.IsOfTheProcess(error) || _applier.Log.Allocation.TryNote(error, _applier.Type))
         {
             result = _scratch.ArgumentsDecoded
                 ? StoredResult.Thrown(slot, error, _applier.Tables.Level, held)

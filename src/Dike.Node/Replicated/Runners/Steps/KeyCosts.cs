@@ -54,18 +54,23 @@ internal sealed class KeyCosts(StateTable states)
     }
 
     /// <summary>A look-up has packed the changed keys.</summary>
-    /// <returns>The bytes of those that an earlier look-up of the procedure has packed too.</returns>
-    public long NoteLookUp()
+    /// <returns>The work, in bytes, for those that an earlier look-up of the procedure has seen too.</returns>
+    public long NoteLookUp(IndexDefinition index)
     {
-        long bytes = 0;
+        FollowedKeys followed = states.Indexes!.Followed;
+        long work = followed.TakeWork();
         foreach (string key in _changedAgain)
         {
-            bytes += states.PackedBytesOf(key);
+            if (!followed.Contains(key))
+            {
+                work += (long)states.PackedBytesOf(key) * (index.Collection >= 0 ? FollowedEntries.WorkPerIndexedByte : 1);
+                followed.Offer(key);
+            }
         }
 
         _changedAgain.Clear();
         _lookUps++;
-        return bytes;
+        return work;
     }
 
     public void Clear()

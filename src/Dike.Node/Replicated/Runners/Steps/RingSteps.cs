@@ -173,6 +173,11 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
             applier.Trim();
         }
 
+        if (part is null)
+        {
+            _states.Indexes?.Followed.End();
+        }
+
         IsWriting = false;
         part?.RollBack();
         _log?.Clear();
@@ -210,7 +215,11 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
             return new CommandOutcome(StoredResult.Failed(at.Slot, failure));
         }
 
-        CommandOutcome outcome = runner.RunStep(ref kept, entry, held, at, RunKind.Step, LogOf(undo));
+        ChangeLog? log = LogOf(undo);
+        FollowedKeys? followed = log is null ? null : _states.Indexes?.Followed;
+        log?.Written = followed?.BeforeCommand(entry.Key);
+        CommandOutcome outcome = runner.RunStep(ref kept, entry, held, at, RunKind.Step, log);
+        log?.Written = null;
         if (!outcome.Result.KeepsChanges)
         {
             return outcome;
@@ -225,6 +234,7 @@ internal sealed class RingSteps(AppliedRing applier, CommandRunner runner, PartW
             _states.NoteChange(ref kept, entry.Arguments.Length);
         }
 
+        followed?.AfterCommand(entry.Key, runner.Handler.IsForgotten);
         Costs.NoteCommand(undo.Place, entry.Key);
         return outcome;
     }

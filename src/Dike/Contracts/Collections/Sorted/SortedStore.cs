@@ -15,6 +15,9 @@ internal sealed class SortedStore<TKey, TValue>(IComparer<TKey>? comparer)
     /// <summary>Lets an enumeration notice an insertion.</summary>
     public int Insertions { get; private set; }
 
+    /// <summary>Describes what is stored with a key that is added, or removed. Null for a set.</summary>
+    public Func<TValue, bool, WrittenValue>? WrittenOf { get; set; }
+
     private ChangeLog? Log => KeyCodec is null ? null : ChangeLog.Current;
 
     public void Bind(StateCodec<TKey> codec)
@@ -51,13 +54,13 @@ internal sealed class SortedStore<TKey, TValue>(IComparer<TKey>? comparer)
         }
 
         Insertions++;
-        Apply(new Change(Entries, index, new(key, value), inserts: true));
+        Apply(new Change(this, index, new(key, value), inserts: true));
     }
 
     public TValue RemoveAt(int index)
     {
         KeyValuePair<TKey, TValue> entry = Entries[index];
-        Apply(new Change(Entries, index, entry, inserts: false));
+        Apply(new Change(this, index, entry, inserts: false));
         return entry.Value;
     }
 
@@ -86,20 +89,34 @@ internal sealed class SortedStore<TKey, TValue>(IComparer<TKey>? comparer)
         }
     }
 
-    private sealed class Change(CountedTree<TKey, TValue> entries, int index, KeyValuePair<TKey, TValue> entry, bool inserts) : IChange
+    private sealed class Change(SortedStore<TKey, TValue> store, int index, KeyValuePair<TKey, TValue> entry, bool inserts) : IChange
     {
         public void Swap()
         {
             if (inserts)
             {
-                entries.Insert(index, entry);
+                store.Entries.Insert(index, entry);
             }
             else
             {
-                entries.RemoveAt(index);
+                store.Entries.RemoveAt(index);
             }
 
             inserts = !inserts;
+        }
+
+        public void List(List<WrittenValue> values, bool isAdded)
+        {
+            if (!inserts)
+            {
+                return;
+            }
+
+            values.Add(store.KeyCodec!.Written(entry.Key, 0, isAdded));
+            if (store.WrittenOf is { } writtenOf)
+            {
+                values.Add(writtenOf(entry.Value, isAdded));
+            }
         }
     }
 }

@@ -17,6 +17,7 @@ public static partial class StateCollections
     {
         RequireOwn(member, initial, member?.Store.KeyCodec, keys.Member);
         member.Store.Bind(keys);
+        member.Store.WrittenOf = member.Cells.Written;
         member.Cells.Bind(values, member.Store.Entries.Select(static entry => entry.Value));
     }
 

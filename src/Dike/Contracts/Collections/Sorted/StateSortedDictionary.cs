@@ -60,6 +60,8 @@ public sealed class StateSortedDictionary<TKey, TValue> : IDictionary<TKey, TVal
 
     bool ICollection<KeyValuePair<TKey, TValue>>.IsReadOnly => false;
 
+    string IStateCollection.Member => Store.KeyCodec!.Member;
+
     internal SortedStore<TKey, ValueCells<TValue>.Cell> Store => _range.Store;
 
     internal ValueCells<TValue> Cells { get; }

@@ -42,6 +42,8 @@ public sealed class StateSortedSet<T> : ISet<T>, IReadOnlySet<T>, IStateCollecti
 
     bool ICollection<T>.IsReadOnly => false;
 
+    string IStateCollection.Member => Store.KeyCodec!.Member;
+
     internal SortedStore<T, ValueTuple> Store => _range.Store;
 
     /// <summary>The item at a zero-based rank.</summary>

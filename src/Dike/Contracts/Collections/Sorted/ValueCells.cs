@@ -26,6 +26,9 @@ internal sealed class ValueCells<T> : IBorrowedValues
     /// <inheritdoc cref="StateCodec{T}.Admit"/>
     public bool Admit(T value) => Log is { } log && Codec!.Admit(value, log);
 
+    /// <summary>The value that a cell has now, as its entry comes or goes.</summary>
+    public WrittenValue Written(Cell cell, bool isAdded) => Codec!.Written(cell.Value, 1, isAdded);
+
     public T Read(Cell cell)
     {
         if (Codec is { IsMutable: true } && !cell.IsBorrowed && Log is not null)
@@ -44,7 +47,7 @@ internal sealed class ValueCells<T> : IBorrowedValues
             return;
         }
 
-        log.Apply(new Change(cell, value));
+        log.Apply(new Change(Codec!, cell, value));
         if (borrows && !cell.IsBorrowed)
         {
             Borrow(cell, log);
@@ -55,7 +58,7 @@ internal sealed class ValueCells<T> : IBorrowedValues
     {
         foreach (Cell cell in _borrowed!.Where(static cell => cell.IsBorrowed))
         {
-            log.Apply(new Change(cell, Codec!.Settle(cell.Value, shared)));
+            log.Apply(new Change(Codec!, cell, Codec!.Settle(cell.Value, shared)));
         }
     }
 
@@ -85,8 +88,10 @@ internal sealed class ValueCells<T> : IBorrowedValues
         public bool IsBorrowed { get; set; }
     }
 
-    private sealed class Change(Cell cell, T value) : IChange
+    private sealed class Change(StateCodec<T> codec, Cell cell, T value) : IChange
     {
         public void Swap() => (cell.Value, value) = (value, cell.Value);
+
+        public void List(List<WrittenValue> values, bool isAdded) => values.Add(codec.Written(value, 1, isAdded));
     }
 }
