@@ -182,7 +182,7 @@ internal sealed partial class Surveyor
     }
 
     [Procedure(ReadOnly = true)]
-    private static int Filter(string key, int rounds, bool isNarrow, ProcedureContext call) => Enumerable.Range(0, rounds).Sum(round =>
+    private static long Filter(string key, int rounds, bool isNarrow, ProcedureContext call) => Enumerable.Range(0, rounds).Sum(round =>
         call.BinderPartitions().ByTag($"{key}-0")
             .And(isNarrow ? call.BinderPartitions().ByTag($"{key}-{round}") : call.BinderPartitions().ByTag())
             .Count());

@@ -27,7 +27,7 @@ public sealed class FailedAllocationTests
         };
         DateTimeOffset start = bank.Cluster.Loop.Now;
 
-        Task[] calls = [bank.RunAsync("add a 1"), Reserve(), Reserve(), bank.RunAsync("add a 1"), bank.ReadAsync("get a")];
+        Task[] calls = [bank.RunAsync("add a 1"), Reserve(), Reserve(), bank.RunAsync("add a 1"), bank.ReadAsync("cents a")];
 
         foreach (Task absurd in calls[1..3])
         {
