@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Dike.Cli.Commands;
 using Dike.Node;
 using Dike.Testing.Simulation;
@@ -29,7 +30,7 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
         await RunAsync("rebalance wait", "balanced");
         Assert.Equal("3 3 3 3", await ColumnAsync("nodes list", "replicas"));
         await RunAsync("nodes list", "voter");
-        await RunAsync("status", "All nodes answer");
+        await AwaitStatusAsync("All nodes answer");
 
         PartitionPlacement first = (await StatusAsync()).Partitions[0];
         string other = (await StatusAsync()).Nodes.Select(node => node.Name).Except(first.Members).Single();
@@ -64,7 +65,7 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
         await RunAsync("nodes drain b", "Interrupted. The order is committed and continues", ExitCode.Failed, interrupt.Cancel, interrupt);
         Assert.Equal("Active Draining", await ColumnAsync("nodes list", "state"));
         await RunAsync("rebalance status", "Moves left: 1; rebalancing is paused");
-        await RunAsync("status", "Moves left: 1");
+        await AwaitStatusAsync("Moves left: 1");
 
         Task? activation = null;
         await RunAsync("nodes drain b", "superseded", ExitCode.Failed, () => activation ??= RunAsync("nodes activate b"));
@@ -92,7 +93,7 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
         await RunAsync("nodes remove b --force --yes");
         await RunAsync("status", "has no replica on node 'b'", ExitCode.Failed);
         await RunAsync("rings delete r --force --yes");
-        await RunAsync("status");
+        await AwaitStatusAsync("");
     }
 
     [SlowFact]
@@ -137,7 +138,7 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
         await RunAsync("rebalance wait");
         await RunAsync("rings split r 8 --json", "\"isDone\": true");
         await RunAsync("rebalance status --json", "\"phase\": \"Done\"");
-        await RunAsync("status --json", "\"split\": null");
+        await AwaitStatusAsync("\"split\": null", "--json");
     }
 
     [SlowFact]
@@ -186,8 +187,8 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
             ExitCode.Failed,
             AtSecondLine(interrupt.Cancel),
             interrupt);
-        await RunAsync("status", "Ring 'Kiosk' is being split from 1 into 4 partitions. Preparing: calls are served");
-        await RunAsync("status --json", "\"phase\": \"Preparing\"");
+        await AwaitStatusAsync("Ring 'Kiosk' is being split from 1 into 4 partitions. Preparing: calls are served");
+        await AwaitStatusAsync("\"phase\": \"Preparing\"", "--json");
         await RunAsync("rings split Kiosk 8", "one split at a time", ExitCode.Failed);
         await RunAsync("rings split Kiosk 4 --no-wait --json", "\"isDone\": false");
 
@@ -196,7 +197,7 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
         await RunAsync("rings split Kiosk 4", "keeps its partitions. An operator has cancelled", ExitCode.Failed, startCancel);
         await cancel!;
         Assert.Equal("1", await ColumnAsync("rings list", "partitions"));
-        Assert.DoesNotContain("split", await RunAsync("status"), StringComparison.Ordinal);
+        Assert.DoesNotContain("split", await AwaitStatusAsync(""), StringComparison.Ordinal);
         await _nodes[0].AbortAsync();
 
         static Action AtSecondLine(Action action)
@@ -277,6 +278,10 @@ public sealed class ClusterCommandsTests : IAsyncDisposable
         using var document = JsonDocument.Parse(await RunAsync($"{line} --json"));
         return string.Join(' ', document.RootElement.EnumerateArray().Select(row => row.GetProperty(property)));
     }
+
+    /// <summary>After a pause of its process, a node rightly reports for a moment that it is cut off.</summary>
+    private Task<string> AwaitStatusAsync(string expected, params string[] options) =>
+        OutboxCommandTests.UntilAsync(ExitCode.Done, Regex.Escape(expected), ["status", .. options, "--node", _nodes[0].Address]);
 
     /// <summary>Asserts the exit code and a part of what is written, and returns standard output.</summary>
     private async Task<string> RunAsync(
