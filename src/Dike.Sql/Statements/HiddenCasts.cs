@@ -47,6 +47,12 @@ internal static class HiddenCasts
             return $"A value of {name} meets one of another type. Write its name in quotes, or cast both to varchar or to bigint.";
         }
 
+        if (source.Text("id") is "LIST" or "ARRAY" or "MAP" or "STRUCT" && Leaves(source, cast.TypeOf()).Any(BecomesText))
+        {
+            return "A list or struct of numbers or times meets one of strings, and would be compared as text. "
+                + "Write the values without quotes, or cast both sides to one type.";
+        }
+
         bool isRounded = cast.TypeOf().Text("id") == "FLOAT" && source.Text("id") == "DECIMAL" && !cast.At("child").IsConstant();
         return isRounded ? "A decimal meets a float, and would keep only 7 digits. Cast the float to decimal(28, 9) or to double." : null;
     }
@@ -71,24 +77,34 @@ internal static class HiddenCasts
         return null;
     }
 
-    /// <summary>Also inside lists, maps and structs, whose fields are cast by name if they have names.</summary>
-    private static IEnumerable<(DecimalType From, DecimalType To)> Narrowings(JsonElement source, JsonElement target)
+    /// <summary>One value has many spellings, such as 1.1 and 1.10. An enum has only its name.</summary>
+    private static bool BecomesText((JsonElement From, JsonElement To) leaf) =>
+        leaf.To.Text("id") == "VARCHAR" && leaf.From.Text("id") is not ("VARCHAR" or "ENUM" or "NULL");
+
+    private static IEnumerable<(DecimalType From, DecimalType To)> Narrowings(JsonElement source, JsonElement target) =>
+        from leaf in Leaves(source, target)
+        where leaf.From.Text("id") == "DECIMAL" && leaf.To.Text("id") == "DECIMAL" && leaf.From.Digits().Scale > leaf.To.Digits().Scale
+        select (leaf.From.Digits(), leaf.To.Digits());
+
+    /// <summary>The types that a cast pairs inside lists, maps and structs, whose fields are cast by name if they have names.</summary>
+    private static IEnumerable<(JsonElement From, JsonElement To)> Leaves(JsonElement source, JsonElement target)
     {
         (JsonElement was, JsonElement now) = (source.At("type_info"), target.At("type_info"));
-        if (source.Text("id") == "DECIMAL" && target.Text("id") == "DECIMAL")
-        {
-            return source.Digits().Scale > target.Digits().Scale ? [(source.Digits(), target.Digits())] : [];
-        }
-
         if (was.At("child_type").ValueKind == JsonValueKind.Object)
         {
-            return Narrowings(was.At("child_type"), now.At("child_type"));
+            return Leaves(was.At("child_type"), now.At("child_type"));
         }
 
-        return from before in was.At("child_types").Items().Index()
-               from after in now.At("child_types").Items().Index()
-               where before.Index == after.Index || before.Item.Text("first").Equals(after.Item.Text("first"), StringComparison.OrdinalIgnoreCase)
-               from cast in Narrowings(before.Item.At("second"), after.Item.At("second"))
-               select cast;
+        JsonElement[] targets = now.At("child_types").Items();
+        return was.At("child_types").Items() is not [_, ..] sources
+            ? [(source, target)]
+            : sources.Index().SelectMany(field => TargetsOf(field.Index, field.Item.Text("first"), targets)
+                .SelectMany(after => Leaves(field.Item.At("second"), after.At("second"))));
+    }
+
+    private static IEnumerable<JsonElement> TargetsOf(int place, string name, JsonElement[] fields)
+    {
+        JsonElement[] named = Array.FindAll(fields, field => name != "" && field.Text("first").Equals(name, StringComparison.OrdinalIgnoreCase));
+        return named.Length > 0 ? named : fields.Skip(place).Take(1);
     }
 }
