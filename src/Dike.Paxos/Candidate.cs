@@ -204,7 +204,9 @@ internal sealed class Candidate(Ballot ballot, Membership members, Acceptor acce
 
         _sinceProgress++;
         _sinceSent++;
-        if (_sinceProgress >= Patience)
+
+        // Each repeated prepare would hold back a member that reaches all the others.
+        if (_sinceProgress >= Patience || ReachesTooFew)
         {
             GiveUpWaiting();
         }

@@ -120,6 +120,10 @@ public sealed class CandidateTests
         }
 
         Assert.Equal(expected, candidate.ReachesTooFew);
+
+        // It makes way at once for a member that reaches more.
+        candidate.OnTick();
+        Assert.Equal(expected, candidate.HasFailed);
     }
 
     /// <summary>
