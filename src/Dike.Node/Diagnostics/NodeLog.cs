@@ -123,7 +123,10 @@ internal static partial class NodeLog
     [LoggerMessage(2306, LogLevel.Error, "Node {Node}: the receiver of the connection from {Remote} failed. This is a bug of Dike; the connection was closed")]
     public static partial void ReceiverFailed(ILogger logger, string node, string remote, Exception error);
 
-    [LoggerMessage(2400, LogLevel.Critical, "Node {Node} has halted group {Group} (ring {Ring}, partition {Partition}): an invariant does not hold. Its log is kept as evidence; the other groups go on")]
+    [LoggerMessage(
+        2400,
+        LogLevel.Critical,
+        "Node {Node} has halted group {Group} (ring {Ring}, partition {Partition}). The exception says why. Its log is kept as evidence")]
     public static partial void GroupHalted(ILogger logger, string node, int group, string ring, int partition, Exception error);
 
     [LoggerMessage(2403, LogLevel.Critical, "Node {Node}: replica {Replica} of group {Group}, on node {Member}, differs from the majority of its members and must not be trusted. {Evidence}")]

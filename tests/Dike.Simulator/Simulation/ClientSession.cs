@@ -25,6 +25,7 @@ internal sealed class ClientSession(SimulatedWorld world, SimulatedNode node, IC
     {
         node.Reach(CrashPoint.AfterSend);
         world.Trace.Note(node.Index, TraceEvent.Answered, (long)answer.Kind, (long)((answer as CallResult)?.Status ?? 0), answer);
+        node.HasAnswered |= answer is CallResult { Status: CallStatus.Done or CallStatus.Rejected or CallStatus.Failed };
         connection.Send(answer);
     }
 

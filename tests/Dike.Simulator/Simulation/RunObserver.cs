@@ -171,6 +171,26 @@ internal sealed class RunObserver
         Failure ??= _agreement.Failure ?? _memory.Failure;
     }
 
+    /// <summary>A node dies within a turn. If it has answered a call in that turn, its decisions as a leader count, and are checked.</summary>
+    public void TurnBroke(SimulatedNode node)
+    {
+        if (OnlyFollowsLeaders || !node.HasAnswered || node.RunsOldCopy)
+        {
+            return;
+        }
+
+        foreach (GroupHost host in node.Shard.Groups.All)
+        {
+            if (_seen.TryGetValue((host.Description.Group.Value, node.Index), out ReplicaWatch? seen) && seen.LeadsIn is not null
+                && seen.Replica.Id == host.Core.Log.Members.Here.Id)
+            {
+                seen.FollowLog(host.Core);
+            }
+        }
+
+        Failure ??= _agreement.Failure;
+    }
+
     /// <summary>A snapshot is durable on a node: taken there, or fetched to be installed.</summary>
     public void SnapshotKept(SimulatedNode node, int group, Slot slot, IEnumerable<ReadOnlyMemory<byte>> blocks)
     {

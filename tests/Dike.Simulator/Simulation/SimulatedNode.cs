@@ -245,6 +245,9 @@ internal sealed class SimulatedNode
         RunsOldCopy = copy is not null;
     }
 
+    /// <summary>Whether the result of a call has left in the current turn.</summary>
+    public bool HasAnswered { get; set; }
+
     /// <summary>Where the process dies if a plan says so; outside its turns there is nothing half done, and it lives on to its next turn.</summary>
     public void Reach(CrashPoint point)
     {
@@ -324,19 +327,21 @@ internal sealed class SimulatedNode
     private void Step(Action step)
     {
         ulong start = StartId;
-        _isInTurn = true;
+        (_isInTurn, HasAnswered) = (true, false);
         try
         {
             step();
         }
         catch (SimulatedCrash)
         {
+            _world.Observer.TurnBroke(this);
             Die(start, "killed within a turn");
             return;
         }
         catch (IOException error)
         {
             // As in production: after a failed write nobody knows what is on disk, so the process ends.
+            _world.Observer.TurnBroke(this);
             Die(start, error.Message);
             return;
         }

@@ -42,4 +42,20 @@ public sealed class FailedAllocationTests
         Assert.Contains(warnings, warning => warning.Contains("Reserve on key", StringComparison.Ordinal));
         await bank.Cluster.Nodes[0].StartAsync();
     });
+
+    [Fact]
+    public Task AbsurdArray_WhileANodeIsDown_IsRejectedAtItsReturn_WithoutAHalt() => RunAsync(async (bank, _) =>
+    {
+        await bank.Dike.Folio("a").AddAsync(1);
+        await bank.Cluster.Nodes[2].StopAsync();
+
+        Task absurd = bank.Dike.Folio("a", new DikeCallOptions { MaxWait = TimeSpan.FromMinutes(1) }).ReserveAsync(Absurd);
+        await bank.PauseAsync(TimeSpan.FromSeconds(10));
+
+        Assert.All(bank.Cluster.Replicas.Where(replica => replica.Machine == nameof(Folio)), replica => Assert.Contains(
+            "start any that is down", replica.Log.Loop.QuarantineReason, StringComparison.Ordinal));
+        await bank.Cluster.Nodes[2].StartAsync();
+        Assert.Equal("cannot-finish", (await Assert.ThrowsAsync<CommandRejectedException>(() => absurd)).RejectionCode);
+        Assert.Equal(1, await bank.Dike.Folio("a").LinesAsync());
+    });
 }

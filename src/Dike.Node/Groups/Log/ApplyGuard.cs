@@ -101,11 +101,14 @@ internal sealed class ApplyGuard(GroupStart start, Slot recovered)
         return Slot.None;
     }
 
-    /// <summary>Quarantines a slot that this run has tried and undone, and no earlier run has seen decided.</summary>
-    /// <returns>False while it searches for the cause of an earlier death.</returns>
-    public bool TryQuarantine(Slot slot, GroupOutputs outputs)
+    /// <summary>Quarantines a slot that this run has tried and undone.</summary>
+    /// <param name="slot">The slot.</param>
+    /// <param name="isNew">Whether it was decided after this run began.</param>
+    /// <param name="outputs">Takes the mark.</param>
+    /// <returns>False if an earlier run may have finished it, and while it searches for the cause of an earlier death.</returns>
+    public bool TryQuarantine(Slot slot, bool isNew, GroupOutputs outputs)
     {
-        if (slot <= recovered || _mark != ApplyMark.None)
+        if (!(isNew || slot > start.FinishedThrough) || _mark != ApplyMark.None)
         {
             return false;
         }

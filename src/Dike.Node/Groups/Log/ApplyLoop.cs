@@ -307,10 +307,10 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
         {
             appliedLog.Apply(Gate.Pass(batch), through, applied, outputs);
         }
-        catch (GroupHaltedException halt) when (halt.IsUndone && HasPassedStart(appliedLog.Applied))
+        catch (GroupHaltedException halt) when (halt.IsUndone)
         {
             Invariant.Require(halt.Slot == appliedLog.Applied + 1 && !appliedLog.IsBetweenBatches, $"slot {halt.Slot} is undone in {batch}");
-            if (!guard.TryQuarantine(halt.Slot, outputs))
+            if (!guard.TryQuarantine(halt.Slot, HasPassedStart(appliedLog.Applied), outputs))
             {
                 throw;
             }
@@ -377,7 +377,7 @@ internal sealed class ApplyLoop(Replica replica, StoredLog log, AppliedLog appli
         }
         else if (QuarantineReason is null && !ExpectsSkip)
         {
-            QuarantineReason = SlotText.Quarantine(appliedLog.Own, batch, guard.Quarantined, guard.IsQuarantineUnfinished);
+            QuarantineReason = SlotText.Quarantine(appliedLog.Own, batch, guard.Quarantined, guard.IsQuarantineUnfinished, _undone is not null);
             outputs.Quarantined = QuarantineReason;
         }
     }

@@ -60,12 +60,20 @@ internal static class SlotText
     }
 
     /// <summary>Why a slot is in quarantine, with the commands that end that.</summary>
-    public static string Quarantine(AppliedRing applier, EntryBatch batch, Slot slot, bool isUnfinished)
+    public static string Quarantine(AppliedRing applier, EntryBatch batch, Slot slot, bool isUnfinished, bool wasUndone)
     {
         GroupDescription group = applier.Rings.Of(batch).Description;
         string place = string.Create(CultureInfo.InvariantCulture, $"--node {group.Address} {group.Group} {slot}");
-        return $"The process died while it applied slot {slot}: {Describe(batch, EntryAt(batch, slot), applier)}. The slot is not tried again. "
-            + (isUnfinished ? "If all other members fail at it too, they reject it by themselves. If that does not happen: " : "")
+        string call = Describe(batch, EntryAt(batch, slot), applier);
+        string vote = "If all other members fail at it too, they reject it by themselves, so start any that is down.";
+        if (wasUndone)
+        {
+            return $"Slot {slot} asks for more memory at once than this process has: {call}. {vote} "
+                + $"If one is lost for good, remove it with 'dike nodes remove NAME --force --yes', and run 'dike skip {place}'.";
+        }
+
+        return $"The process died while it applied slot {slot}: {call}. The slot is not tried again. "
+            + (isUnfinished ? $"{vote} If that does not happen: " : "")
             + "Deploy a build that fixes that command, or have the slot skipped, "
             + $"so that it counts as rejected on all replicas: 'dike skip {place}'. "
             + $"If something else has killed the process, have it tried again: 'dike retry {place}'. A replica does so once by itself when another member shows that it has applied it.";

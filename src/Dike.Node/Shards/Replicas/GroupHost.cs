@@ -115,6 +115,8 @@ internal sealed class GroupHost
 
     public CacheLimits Cache => _core.AppliedRing.Type.Cache;
 
+    public MachineType Type => _core.AppliedRing.Type;
+
     public bool IsHalted => HaltedBy is not null;
 
     /// <summary>What halted it, or null.</summary>

@@ -121,9 +121,13 @@ internal sealed class ReplicaHealth(ShardSetup setup, GroupTable groups, GroupOp
     private IEnumerable<string> Builds() =>
         from host in groups.Rings
         where !host.IsHalted
-        group host.Summary.IndexPercent by host.Description.Ring into ring
-        where ring.Min() < 100
-        select $"It is building the indexes of ring '{ring.Key}', and has done {(int)ring.Average()} %. Look-ups that need them wait.";
+        group host by host.Description.Ring into ring
+        let percents = ring.Select(host => host.Summary.IndexPercent)
+        where percents.Min() < 100
+        select $"It is building the indexes of ring '{ring.Key}', and has done {(int)percents.Average()} %. Look-ups that need them wait."
+            + (ring.First().Type is { Disk: null, Headroom: { } headroom } && headroom() <= 0
+                ? " The build has filled the heap, and pauses. Raise the heap limit, delete keys, or deploy a build without the new index."
+                : "");
 
     private DeployState FindDeploy() => groups.Rings.Max(host => host.Deploy?.Stage) switch
     {
