@@ -148,7 +148,8 @@ internal sealed class ProcedureWorkload(int seed) : Workload(seed)
         {
             bool isExpected = error switch
             {
-                CommandRejectedException { RejectionCode: var code } => code is LedgerBase.RejectionCode or DikeUniqueValue.TakenCode or Packer.UndoneCode,
+                CommandRejectedException rejected =>
+                    rejected.RejectionCode is LedgerBase.RejectionCode or DikeUniqueValue.TakenCode or Packer.UndoneCode,
                 CommandFailedException => mayThrow,
                 _ => error is not ContractMismatchException,
             };
