@@ -158,7 +158,7 @@ public sealed class MeaningTests(Chores chores) : IClassFixture<Chores>
     [InlineData("select coalesce([{x: price * fee}], [{x: price * cents}]) from t", "0.0000000005 would lose places")]
     [InlineData("select price * rate from t", "A decimal meets a float")]
     [InlineData("from t where [price] = ['19.0']", "would be compared as text")]
-    [InlineData("from t where {p: price, k: key} < {p: '2', k: 'a'}", "would be compared as text")]
+    [InlineData("from t where {p: price, k: key} = {p: '2', k: 'a'}", "would be compared as text")]
     [InlineData("from t where (cents, key) in (('0100', 'a'), ('1', 'b'))", "would be compared as text")]
     [InlineData("select (price * cents) % (fee * fee) from t", "would become doubles")]
     [InlineData("select price / (cents - 100) from t", "Division by zero")]

@@ -182,7 +182,7 @@ internal sealed class RunObserver
         foreach (GroupHost host in node.Shard.Groups.All)
         {
             if (_seen.TryGetValue((host.Description.Group.Value, node.Index), out ReplicaWatch? seen) && seen.LeadsIn is not null
-                && seen.Replica.Id == host.Core.Log.Members.Here.Id)
+                && !host.IsBusy && seen.Replica.Id == host.Core.Log.Members.Here.Id)
             {
                 seen.FollowLog(host.Core);
             }

@@ -47,6 +47,7 @@ public sealed class FailedAllocationTests
     public Task AbsurdArray_WhileANodeIsDown_IsRejectedAtItsReturn_WithoutAHalt() => RunAsync(async (bank, _) =>
     {
         await bank.Dike.Folio("a").AddAsync(1);
+        bank.Cluster.AllowHalts();
         await bank.Cluster.Nodes[2].StopAsync();
 
         Task absurd = bank.Dike.Folio("a", new DikeCallOptions { MaxWait = TimeSpan.FromMinutes(1) }).ReserveAsync(Absurd);
@@ -57,5 +58,6 @@ public sealed class FailedAllocationTests
         await bank.Cluster.Nodes[2].StartAsync();
         Assert.Equal("cannot-finish", (await Assert.ThrowsAsync<CommandRejectedException>(() => absurd)).RejectionCode);
         Assert.Equal(1, await bank.Dike.Folio("a").LinesAsync());
+        Assert.DoesNotContain(bank.Cluster.Nodes.SelectMany(node => node.Shard!.Groups.All), host => host.IsHalted);
     });
 }

@@ -151,7 +151,7 @@ internal sealed class FollowedKeys(MachineType type, StateTable states, IndexTab
     {
         if (_keys.Count > 0)
         {
-            Array.ForEach([.. _keys.Values], End);
+            Array.ForEach([.. _keys.Values.OrderBy(followed => followed.Key, StringComparer.Ordinal)], End);
             _keys.TrimExcess();
         }
 
